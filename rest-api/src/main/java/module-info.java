@@ -1,6 +1,7 @@
 /// A member's REST API (health checks, control, status and metrics) and the HTTP client for
 /// requests between members.
-// The warning is suppressed because the modules named in the exports are built later. The module is open because JsonBinding reads its private records.
+// The warning is suppressed because the modules named in the exports are built later. The module is
+// open because JsonBinding reads its private records.
 @SuppressWarnings("module")
 open module io.tamada.rest {
     requires io.tamada.dcs;

@@ -36,7 +36,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
     /// @param scope null for the scope of the sample
     /// @param join the configuration of an existing member; null for a new cluster
     /// @param tls whether to write certificates too; null to do so unless the hosts join a cluster
-    ///     without TLS
+    ///   without TLS
     record Request(
             Path directory,
             List<String> hosts,
@@ -100,7 +100,8 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
         return AgentMain.REFUSED;
     }
 
-    private void generateNewCluster(Request request, List<Host> hosts) throws IOException, InterruptedException {
+    private void generateNewCluster(Request request, List<Host> hosts)
+            throws IOException, InterruptedException {
         // Strict synchronous mode would block the commits of a smaller cluster.
         boolean small = hosts.size() < 3;
         String name = small ? "two-members.yml" : "three-members.yml";
@@ -122,7 +123,9 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                 """
                         .formatted(name);
         Map<String, String> files =
-                texts(MemberFiles.forNewCluster(sample, dcs, hosts), preface + InputReader.text(file));
+                texts(
+                        MemberFiles.forNewCluster(sample, dcs, hosts),
+                        preface + InputReader.text(file));
         if (tls) {
             files.putAll(new MemberCertificates(new SystemTime()).forNewCluster(hosts));
         }
@@ -157,7 +160,8 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
             }
             files.putAll(
                     new MemberCertificates(new SystemTime())
-                            .forNewMembers(request.directory(), trustedCaFiles(file, member, dcs), hosts));
+                            .forNewMembers(
+                                    request.directory(), trustedCaFiles(file, member, dcs), hosts));
         }
         write(request.directory(), files);
         if (!tls && !expected.isEmpty()) {

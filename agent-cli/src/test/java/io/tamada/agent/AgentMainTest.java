@@ -25,7 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The output and exit codes of the `tamada` command, in the cases that end before a node is started.
+/// The output and exit codes of the `tamada` command, in the cases that end before a node is
+/// started.
 class AgentMainTest {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

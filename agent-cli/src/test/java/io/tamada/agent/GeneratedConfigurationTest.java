@@ -103,7 +103,8 @@ class GeneratedConfigurationTest {
     }
 
     @Test
-    void access_rules_are_copied_as_postgres_reads_them_or_left_out_with_a_warning() throws Exception {
+    void access_rules_are_copied_as_postgres_reads_them_or_left_out_with_a_warning()
+            throws Exception {
         Path file = directory.resolve("node.yml");
         String dsn = "host=%s port=%d user=postgres".formatted(directory, port);
         String[] generate = {"--generate-config", "--dsn", dsn, file.toString()};

@@ -16,7 +16,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Adds random typos to valid configurations. The output must have a location for every message, and must contain no stack trace and no password.
+/// Adds random typos to valid configurations. The output must have a location for every message,
+/// and must contain no stack trace and no password.
 class MalformedConfigurationTest {
 
     private static final int FILES = 260;

@@ -9,7 +9,8 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 
-/// The service manager's side of `NOTIFY_SOCKET`: a bound Unix datagram socket, which Java does not provide.
+/// The service manager's side of `NOTIFY_SOCKET`: a bound Unix datagram socket, which Java does not
+/// provide.
 final class NotifySocket implements AutoCloseable {
 
     private static final int AF_UNIX = 1;

@@ -23,7 +23,8 @@ class UnderscoreTest {
 
     /// Which names there are is settled when a JVM starts, so that another one asks.
     @Test
-    void a_member_with_an_underscore_in_its_host_name_is_reachable(@TempDir Path folder) throws Exception {
+    void a_member_with_an_underscore_in_its_host_name_is_reachable(@TempDir Path folder)
+            throws Exception {
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 pg_node1\n");
         Process asking =
                 new ProcessBuilder(

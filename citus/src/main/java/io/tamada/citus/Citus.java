@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Integrates a member into a Citus cluster.
 ///
-/// Each Citus group is a separate HA cluster with its own leader. This class sets up Citus in the databases of each
-/// group and notifies the coordinator when the group's primary changes. On the coordinator's primary it maintains
-/// `pg_dist_node`. The HA engine is unaware of Citus: the [#listener] is notified of its probes and tasks.
+/// Each Citus group is a separate HA cluster with its own leader. This class sets up Citus in the
+/// databases of each group and notifies the coordinator when the group's primary changes. On the
+/// coordinator's primary it maintains `pg_dist_node`. The HA engine is unaware of Citus: the
+/// [#listener] is notified of its probes and tasks.
 public final class Citus implements AutoCloseable {
 
     /// Opens superuser connections to the member's own server.

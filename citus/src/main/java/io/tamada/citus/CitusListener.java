@@ -50,7 +50,8 @@ final class CitusListener implements ServerListener {
             hooks.beforePromotion();
         }
         return new TaskListener() {
-            // Queries are paused only now, because the preceding checkpoint may take long, and a restart may be
+            // Queries are paused only now, because the preceding checkpoint may take long, and a
+            // restart may be
             // refused.
             @Override
             public void beforeStop(TaskProgress progress) throws InterruptedException {

@@ -152,7 +152,8 @@ final class Coordinator implements AutoCloseable {
         try {
             processEvents();
             compare(Group.coordinator(own, status.member()));
-            // Look for new groups only outside a handover. Clients wait for a handover, and opening a DCS connection
+            // Look for new groups only outside a handover. Clients wait for a handover, and opening
+            // a DCS connection
             // would delay its next event.
             if (inHandover().findAny().isEmpty()) {
                 groups.probe(readDeadline());
@@ -162,13 +163,13 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    /// Applies the events that have arrived. A planned stop waits for the handovers of all other groups, and its
-    /// primary keeps serving meanwhile. Citus locks the table for each change until it commits. The group would
-    /// otherwise pause its queries only to wait for that lock, and after the cooldown Citus would terminate the other
-    /// handover.
+    /// Applies the events that have arrived. A planned stop waits for the handovers of all other
+    /// groups, and its primary keeps serving meanwhile. Citus locks the table for each change until
+    /// it commits. The group would otherwise pause its queries only to wait for that lock, and
+    /// after the cooldown Citus would terminate the other handover.
     ///
-    /// A group waits until no other group has a handover in any database. Otherwise two groups could each hold the lock
-    /// in one database, and wait for each other.
+    /// A group waits until no other group has a handover in any database. Otherwise two groups
+    /// could each hold the lock in one database, and wait for each other.
     private void processEvents() throws InterruptedException {
         List<Message> arrived = new ArrayList<>();
         inbox.drainTo(arrived);

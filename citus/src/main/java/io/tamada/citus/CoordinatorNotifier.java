@@ -72,8 +72,9 @@ final class CoordinatorNotifier implements AutoCloseable {
         }
     }
 
-    /// Sends an event, and cancels the pending retry of an earlier one. A retried `after_promote` that arrived after a
-    /// later `before_demote` would resume the queries to a primary that is stopping.
+    /// Sends an event, and cancels the pending retry of an earlier one. A retried `after_promote`
+    /// that arrived after a later `before_demote` would resume the queries to a primary that is
+    /// stopping.
     private void attempt(GroupEvent event, Duration timeout, int attempts) {
         if (retry != null) {
             retry.cancel(false);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the groups whose rows in `pg_dist_node` differ from the state in the DCS. That is normal for some seconds
-/// after every primary change.
+/// Tracks the groups whose rows in `pg_dist_node` differ from the state in the DCS. That is normal
+/// for some seconds after every primary change.
 final class Differences {
 
     private static final AlarmCode CODE =

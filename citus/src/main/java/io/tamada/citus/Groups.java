@@ -25,8 +25,8 @@ final class Groups implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Groups.class.getName());
 
-    /// The maximum number of unused group numbers between two groups. Groups are found by trying numbers, because the
-    /// DCS cannot list them.
+    /// The maximum number of unused group numbers between two groups. Groups are found by trying
+    /// numbers, because the DCS cannot list them.
     private static final int GAP_MAX = 10;
 
     private final IntFunction<DistributedConfigStore> stores;
@@ -110,7 +110,8 @@ final class Groups implements AutoCloseable {
                 numbers.add(number + 1);
             }
         }
-        // Close the DCS clients that are no longer needed. An event may name any number, and each group that is read
+        // Close the DCS clients that are no longer needed. An event may name any number, and each
+        // group that is read
         // gets a client.
         for (Integer number : Set.copyOf(watched.keySet())) {
             if (!numbers.contains(number)) {
@@ -123,8 +124,9 @@ final class Groups implements AutoCloseable {
         return found;
     }
 
-    /// Looks for a group whose number follows a gap, because that group's event may have been lost. Each call tries one
-    /// number, because a DCS client and a watch for every number would cost too much.
+    /// Looks for a group whose number follows a gap, because that group's event may have been lost.
+    /// Each call tries one number, because a DCS client and a watch for every number would cost too
+    /// much.
     void probe(Deadline by) throws InterruptedException {
         NavigableSet<Integer> unused = numbersAfter(Group.COORDINATOR);
         existing.forEach(number -> unused.addAll(numbersAfter(number)));

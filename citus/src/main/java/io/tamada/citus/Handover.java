@@ -51,7 +51,8 @@ final class Handover implements AutoCloseable {
         thread = PlatformThreads.start("citus-group-" + group, this::run);
     }
 
-    /// Adds a step. It replaces one that has not begun, because each step describes the complete target state.
+    /// Adds a step. It replaces one that has not begun, because each step describes the complete
+    /// target state.
     ///
     /// @return false if the handover has ended
     synchronized boolean offer(Step step) {

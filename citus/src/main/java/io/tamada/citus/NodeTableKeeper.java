@@ -110,7 +110,8 @@ final class NodeTableKeeper {
             } else if (!table.registration(group).isEmpty()) {
                 differing.add(number);
                 // If Citus would refuse, the attempt is made only to report its error.
-                if ((isSetUp.getAsBoolean() && table.isSettled(all)) || differences.isOverdue(number)) {
+                if ((isSetUp.getAsBoolean() && table.isSettled(all))
+                        || differences.isOverdue(number)) {
                     unregistered.add(group);
                 }
             }

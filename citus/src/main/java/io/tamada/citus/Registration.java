@@ -5,8 +5,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
-/// Adds and removes rows of `pg_dist_node`. Citus makes one such change at a time, contacts every primary for it, and
-/// may copy tables to a new one, so this runs separately from primary changes.
+/// Adds and removes rows of `pg_dist_node`. Citus makes one such change at a time, contacts every
+/// primary for it, and may copy tables to a new one, so this runs separately from primary changes.
 record Registration(NodeMetadata.Source metadata, Differences differences, List<Group> groups)
         implements Runnable {
 

@@ -35,7 +35,8 @@ class CitusListenerTest {
         IdlePostgres server = IdlePostgres.primary();
         List<String> told = new ArrayList<>();
         PostgresControl postgres =
-                new NotifyingPostgresControl(server, List.of(new CitusListener(new Cancelling(told))));
+                new NotifyingPostgresControl(
+                        server, List.of(new CitusListener(new Cancelling(told))));
         assertThat(postgres.look(Deadline.after(time, Duration.ofSeconds(9))))
                 .isInstanceOf(LocalPostgres.Primary.class);
 

@@ -245,7 +245,8 @@ class CoordinatorTest {
     }
 
     @Test
-    void a_planned_stop_is_answered_after_every_database_that_exists_has_paused_its_queries() throws Exception {
+    void a_planned_stop_is_answered_after_every_database_that_exists_has_paused_its_queries()
+            throws Exception {
         CitusDatabaseInMemory shop = database(row(1, 0, "c1", true), row(2, 1, "a1", true));
         CitusDatabaseInMemory billing = database(row(1, 0, "c1", true), row(2, 1, "a1", true));
         CountDownLatch query = billing.query(2);

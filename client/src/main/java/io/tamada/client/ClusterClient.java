@@ -463,7 +463,8 @@ public final class ClusterClient implements AutoCloseable {
     public OperationResult undoConfig(int steps) {
         return runChecked(access ->
                 new ConfigEdit(access, ConfigTrial.NONE)
-                        .apply(current -> new ConfigHistoryReader(access).previous(current, steps, null)));
+                        .apply(current ->
+                                new ConfigHistoryReader(access).previous(current, steps, null)));
     }
 
     /// Reloads the configuration file of a member, and fails if the member cannot apply it. The

@@ -133,7 +133,8 @@ public final class Operation<P> {
         try {
             return finalResult(wait.apply(sent));
         } catch (ClientException.Unavailable e) {
-            return finalResult(Results.unknown(Reason.DCS_UNAVAILABLE, sent.changed(), Errors.text(e)));
+            return finalResult(
+                    Results.unknown(Reason.DCS_UNAVAILABLE, sent.changed(), Errors.text(e)));
         }
     }
 

@@ -139,8 +139,8 @@ class FleetTest {
     }
 
     @Test
-    void a_renewed_certificate_file_is_read_by_the_clients_that_are_opened_afterwards(@TempDir Path directory)
-            throws IOException {
+    void a_renewed_certificate_file_is_read_by_the_clients_that_are_opened_afterwards(
+            @TempDir Path directory) throws IOException {
         Path authority = Files.writeString(directory.resolve("ca.pem"), "old");
         fleet.set("ctl.cacert", authority);
         try (ClusterClient _ = connected(SHOP);

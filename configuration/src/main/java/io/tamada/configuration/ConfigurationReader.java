@@ -112,7 +112,8 @@ public final class ConfigurationReader {
     public GivenSettings given() {
         Findings findings = new Findings();
         Findings files = new Findings();
-        LocatedDocument given = SecretFiles.read(catalogue, sources.strict().given(findings), files);
+        LocatedDocument given =
+                SecretFiles.read(catalogue, sources.strict().given(findings), files);
         files.all().stream()
                 .filter(each -> !AGENT_ONLY.matcher(each.path()).matches())
                 .forEach(findings::add);

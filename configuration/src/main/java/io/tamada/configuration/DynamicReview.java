@@ -74,6 +74,7 @@ public record DynamicReview(List<String> problems, List<String> notes) {
     }
 
     /// Finds unknown and misplaced keys.
+    ///
     /// @param methods the names of replica creation methods besides those that the document lists
     private static List<Diagnostic> checkKeys(ConfigDocument document, List<String> methods) {
         // The validator expects the dynamic configuration under bootstrap.dcs, as in the local
@@ -88,7 +89,8 @@ public record DynamicReview(List<String> problems, List<String> notes) {
         Findings keys = new Findings();
         new Validator(
                         CATALOGUE,
-                        new LocatedDocument(SourceLocation.of("the dynamic configuration"), placed, Map.of()),
+                        new LocatedDocument(
+                                SourceLocation.of("the dynamic configuration"), placed, Map.of()),
                         keys)
                 .checkDynamic();
         return keys.all();

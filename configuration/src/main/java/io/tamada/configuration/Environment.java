@@ -129,7 +129,8 @@ public final class Environment {
         warnAboutUnknown(findings);
         warnAboutConflicts(findings);
         removeCredentialOnlySections(root, under);
-        return new LocatedDocument(SourceLocation.of("the environment"), ConfigDocument.of(root), spots);
+        return new LocatedDocument(
+                SourceLocation.of("the environment"), ConfigDocument.of(root), spots);
     }
 
     /// Reports a variable that is not valid in the locale's encoding. This is an error, because a
@@ -192,7 +193,8 @@ public final class Environment {
                     NearestName.of(name, known.keySet())
                             .map(nearest -> "; did you mean " + prefix + nearest + "?")
                             .orElse("");
-            findings.notice(SourceLocation.variable(prefix + name), "", "unknown variable, ignored" + hint);
+            findings.notice(
+                    SourceLocation.variable(prefix + name), "", "unknown variable, ignored" + hint);
         }
     }
 
@@ -273,7 +275,8 @@ public final class Environment {
 
     /// Removes a DCS section that has only a user name and password, unless the file has that
     /// section too. Credentials alone do not select a DCS.
-    private void removeCredentialOnlySections(Map<String, @Nullable Object> root, ConfigDocument under) {
+    private void removeCredentialOnlySections(
+            Map<String, @Nullable Object> root, ConfigDocument under) {
         for (String section : List.copyOf(new ArrayList<>(root.keySet()))) {
             if (catalogue.dcsSections().contains(section)
                     && under.at(section) == null

@@ -147,7 +147,9 @@ final class Interpreter {
             report.add(severity, path, interpreted.remark());
         } else if (severity != null) {
             String problem =
-                    given == null ? "has no value" : catalogue.invalidValueMessage(setting, path, given);
+                    given == null
+                            ? "has no value"
+                            : catalogue.invalidValueMessage(setting, path, given);
             report.add(
                     severity,
                     path,

@@ -55,7 +55,8 @@ public final class LocalConfiguration {
     /// @param needRestart receives the names of the changed settings that require a restart
     public LocalConfiguration reloadedOver(LocalConfiguration before, List<String> needRestart) {
         ConfigDocument document =
-                RestartSettings.keepPreviousValues(catalogue, before.document(), document(), needRestart);
+                RestartSettings.keepPreviousValues(
+                        catalogue, before.document(), document(), needRestart);
         return needRestart.isEmpty() ? this : new LocalConfiguration(this, document);
     }
 
@@ -231,7 +232,8 @@ public final class LocalConfiguration {
             // Data lost in one Citus group would leave it inconsistent with the other groups.
             return first.with(mode, "quorum");
         }
-        return ReplicationChoice.isExplicitIn(first) || ReplicationChoice.setsStandbyNames(document())
+        return ReplicationChoice.isExplicitIn(first)
+                        || ReplicationChoice.setsStandbyNames(document())
                 ? first
                 : first.with(mode, true);
     }

@@ -76,7 +76,8 @@ final class LocalSources {
 
     /// Like [#read], but allows an empty configuration.
     LocatedDocument given(Findings findings) {
-        LocatedDocument written = LegacyLayout.toCurrentLayout(asWritten(findings), environment.dcsSections());
+        LocatedDocument written =
+                LegacyLayout.toCurrentLayout(asWritten(findings), environment.dcsSections());
         return overridden(written, overrides.get().root(), findings);
     }
 

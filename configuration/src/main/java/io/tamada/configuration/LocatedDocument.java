@@ -10,7 +10,10 @@ import java.util.Map;
 /// @param source the source of the whole document
 /// @param document the tree
 /// @param locations the locations by path; list elements are identified by their index
-public record LocatedDocument(SourceLocation source, ConfigDocument document, Map<List<String>, EntryLocation> locations) {
+public record LocatedDocument(
+        SourceLocation source,
+        ConfigDocument document,
+        Map<List<String>, EntryLocation> locations) {
 
     /// The start locations of a key and its value. For a list element, both are the element's
     /// location.

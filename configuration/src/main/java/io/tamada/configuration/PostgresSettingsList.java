@@ -155,7 +155,10 @@ final class PostgresSettingsList {
             String variable = user.toUpperCase(Locale.ROOT) + "_";
             all.add(
                     local(path + "username", TEXT, "Name of the " + user + " account.")
-                            .with(user.equals("rewind") ? Requirement.OPTIONAL : Requirement.EXPECTED)
+                            .with(
+                                    user.equals("rewind")
+                                            ? Requirement.OPTIONAL
+                                            : Requirement.EXPECTED)
                             .env(variable + "USERNAME"));
             all.add(
                     local(path + "password", OPTIONAL_TEXT, "Password of this user.")

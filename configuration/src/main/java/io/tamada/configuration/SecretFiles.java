@@ -38,7 +38,8 @@ final class SecretFiles {
     }
 
     /// Undoes [#read] in a document, for output that must not show the contents of the files.
-    static ConfigDocument withFileNames(Catalogue catalogue, LocatedDocument given, ConfigDocument read) {
+    static ConfigDocument withFileNames(
+            Catalogue catalogue, LocatedDocument given, ConfigDocument read) {
         ConfigDocument result = read;
         for (Setting secret : catalogue.secretsWithFiles()) {
             Object name = at(given, secret.file());
@@ -77,7 +78,10 @@ final class SecretFiles {
                             .patched(LegacyLayout.tree(secret.path(), value))
                             .patched(LegacyLayout.tree(file.path(), null));
             Map<List<String>, EntryLocation> spots = new HashMap<>(given.locations());
-            spots.put(secret.path(), new EntryLocation(given.keyLocationOf(file.path()), SourceLocation.of(name.toString())));
+            spots.put(
+                    secret.path(),
+                    new EntryLocation(
+                            given.keyLocationOf(file.path()), SourceLocation.of(name.toString())));
             return new LocatedDocument(given.source(), document, spots);
         } catch (InputReader.Refused e) {
             findings.refuse(place, file.name(), name + " is " + Errors.text(e));
@@ -104,7 +108,8 @@ final class SecretFiles {
         if (YamlReader.value(file.toString(), text, new Findings()) instanceof Map<?, ?> mapping) {
             return mapping;
         }
-        throw new InputReader.Refused("not a YAML mapping; expected lines of the form 'key: value'");
+        throw new InputReader.Refused(
+                "not a YAML mapping; expected lines of the form 'key: value'");
     }
 
     private static @Nullable Object at(LocatedDocument given, Setting setting) {

@@ -117,7 +117,8 @@ final class SharedParameters {
         }
         String name = path.getLast().toLowerCase(Locale.ROOT);
         if (DERIVED_FROM.containsKey(name)) {
-            return Optional.of("has no effect; " + DERIVED_FROM.get(name) + " determines its value");
+            return Optional.of(
+                    "has no effect; " + DERIVED_FROM.get(name) + " determines its value");
         }
         return ALL.stream()
                 .filter(setting -> setting.path().getLast().equals(name))

@@ -64,7 +64,8 @@ final class Validator {
                 checkKnownKey(known, value, here);
             } else if (branch.isOpen()) {
                 SharedParameters.misplaced(Catalogue.inLayer(here))
-                        .ifPresent(why -> findings.notice(local.keyLocationOf(here), name(here), why));
+                        .ifPresent(
+                                why -> findings.notice(local.keyLocationOf(here), name(here), why));
             } else if (!own.contains(key)) {
                 reportUnknownKey(branch, key, value, here);
             }
@@ -95,8 +96,8 @@ final class Validator {
     /// their attributes are not.
     private void checkSlots(String setting, Object value, List<String> path) {
         if (SLOT_SETTINGS.contains(setting) && value instanceof Map<?, ?> slots) {
-            slots.forEach(
-                    (name, slot) -> checkAttributes(slot, SLOT_KEYS, with(path, String.valueOf(name))));
+            slots.forEach((name, slot) ->
+                    checkAttributes(slot, SLOT_KEYS, with(path, String.valueOf(name))));
         } else if (setting.equals("ignore_slots") && value instanceof List<?> matchers) {
             matchers.forEach(matcher -> checkAttributes(matcher, MATCHER_KEYS, path));
         }
@@ -117,7 +118,8 @@ final class Validator {
         }
     }
 
-    private void reportUnknownKey(Branch branch, String key, @Nullable Object value, List<String> path) {
+    private void reportUnknownKey(
+            Branch branch, String key, @Nullable Object value, List<String> path) {
         SourceLocation place = local.keyLocationOf(path);
         String shown = shownName(branch, value, path);
         Optional<String> section = misindented(key, value, path);

@@ -32,11 +32,13 @@ class InitialDynamicConfigTest {
                     postgresql: {parameters: {synchronous_standby_names: barman}}               | null
                     bootstrap: null                                                             | null
                     """)
-    void a_new_cluster_is_synchronous_unless_the_file_chooses_otherwise(String change, String mode) {
+    void a_new_cluster_is_synchronous_unless_the_file_chooses_otherwise(
+            String change, String mode) {
         ConfigDocument file = parsed(ShelfConfiguration.COMPLETE).patched(parsed(change));
 
         ConfigDocument first =
-                Configurations.read(directory, YamlWriter.block(file.root())).initialDynamicConfig();
+                Configurations.read(directory, YamlWriter.block(file.root()))
+                        .initialDynamicConfig();
 
         assertThat(String.valueOf(first.at("synchronous_mode"))).isEqualTo(mode);
     }

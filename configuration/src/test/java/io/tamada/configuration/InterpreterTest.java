@@ -76,7 +76,8 @@ class InterpreterTest {
                 "tags                             | [nosync]     | [nosync]    | REFUSED",
                 "shelf.port                       | ''           | null        | INVALID"
             })
-    void each_written_value_has_the_expected_effective_value(String setting, String yaml, String meaning, Severity severity) {
+    void each_written_value_has_the_expected_effective_value(
+            String setting, String yaml, String meaning, Severity severity) {
         LocalConfiguration read = with(setting, yaml);
 
         assertThat(String.valueOf(read.document().at(setting.split("\\.")))).isEqualTo(meaning);

@@ -63,7 +63,8 @@ class LegacyLayoutTest {
                         Map.of(
                                 "finder",
                                 Map.of("use_ssl", true, "hosts", List.of("a"), "port", 80L)));
-        assertThat(modern.locationOf(List.of("finder", "port")).toString()).isEqualTo("node.yml:1:52");
+        assertThat(modern.locationOf(List.of("finder", "port")).toString())
+                .isEqualTo("node.yml:1:52");
     }
 
     @Test

@@ -127,7 +127,11 @@ class SecretFilesTest {
                                 "{authentication: {rewind: {password_file: %s}}}"
                                         .formatted(secret)));
         assertThat(local.findings()).singleElement().asString().contains("ignored");
-        assertThat(List.of(local.document(), local.interpretDynamic(local.initialDynamicConfig(), new ArrayList<>())))
+        assertThat(
+                        List.of(
+                                local.document(),
+                                local.interpretDynamic(
+                                        local.initialDynamicConfig(), new ArrayList<>())))
                 .allSatisfy(each ->
                         assertThat(each.root().toString()).doesNotContain("open-sesame-file"));
     }

@@ -103,7 +103,8 @@ class ValidatorTest {
                 "bootstrap: | '  watchdog: {mode: required}'     | bootstrap.watchdog | watchdog",
                 "''         | 'callbacks: {on_start: /bin/true}' | callbacks          | postgresql.callbacks"
             })
-    void a_misindented_section_gets_a_warning(String after, String line, String path, String meant) {
+    void a_misindented_section_gets_a_warning(
+            String after, String line, String path, String meant) {
         String yaml =
                 after.isEmpty()
                         ? ShelfConfiguration.COMPLETE + line + "\n"
@@ -290,7 +291,8 @@ class ValidatorTest {
                 "[data-checksums,      | [pwfile: /x, data-checksums,             | option 'pwfile' is reserved by the agent",
                 "ttl: 30               | standby_cluster: {primary_slot_name: x}  | no replication source"
             })
-    void a_setting_that_would_not_work_as_written_fails_validation(String from, String to, String text) {
+    void a_setting_that_would_not_work_as_written_fails_validation(
+            String from, String to, String text) {
         assertThat(findings(changed(from, to)))
                 .singleElement()
                 .satisfies(finding -> {

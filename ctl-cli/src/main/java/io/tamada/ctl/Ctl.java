@@ -216,7 +216,8 @@ public final class Ctl implements AutoCloseable {
 
     /// Opens all groups, for an operation whose steps are [remarks][#remark].
     public ClusterClient openWithRemarks(@Nullable String name, Supplier<String> prefix) {
-        return requireExisting(client(name, null, text -> remark(prefix.get() + text)).allGroups().open());
+        return requireExisting(
+                client(name, null, text -> remark(prefix.get() + text)).allGroups().open());
     }
 
     /// Opens the given Citus group, or the configured one.

@@ -111,7 +111,8 @@ class EditConfigCheckTest {
                 .contains("no secret was given");
         assertThat(bench.valueOf("config")).isEqualTo(stored);
 
-        CtlFixture.CommandRun asked = bench.run("edit-config batman --undo", "hunter", "falcon", "y");
+        CtlFixture.CommandRun asked =
+                bench.run("edit-config batman --undo", "hunter", "falcon", "y");
 
         assertThat(asked.out()).contains("replaces in tool").doesNotContain("hunter");
         assertThat(bench.valueOf("config")).contains("--password hunter s3://me:falcon@host");

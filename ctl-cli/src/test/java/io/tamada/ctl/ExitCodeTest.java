@@ -120,7 +120,8 @@ class ExitCodeTest {
         "failover --force --candidate pg0, Member pg0 is already the leader of cluster batman",
         "promote-cluster --force, Cluster is already in the required state"
     })
-    void a_request_for_the_current_state_succeeds_except_as_patronictl(String command, String message) {
+    void a_request_for_the_current_state_succeeds_except_as_patronictl(
+            String command, String message) {
         CtlFixture.CommandRun own = bench.reporting().run(command);
         CtlFixture.CommandRun compatible = bench.asPatronictl().run(command);
 

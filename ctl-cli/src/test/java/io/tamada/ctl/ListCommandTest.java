@@ -254,7 +254,8 @@ class ListCommandTest {
 
     @Test
     void the_watch_option_repeats_until_it_is_interrupted() {
-        CtlFixture.CommandRun ran = bench.pair().whileWaiting(2, () -> {}).run("list -w 0.5 -f tsv");
+        CtlFixture.CommandRun ran =
+                bench.pair().whileWaiting(2, () -> {}).run("list -w 0.5 -f tsv");
         assertThat(ran.out().lines().filter(l -> l.startsWith("Cluster\t"))).hasSize(3);
         assertThat(bench.time.wall()).isEqualTo(CtlFixture.NOW.plusMillis(1500));
     }

@@ -92,7 +92,8 @@ class QueryCommandTest {
                                         : StoreNetwork.AT_ONCE)) {
             bench.pair().key("members/pg0", "{\"state\":\"running\",\"role\":\"primary\"}");
 
-            CtlFixture.CommandRun ran = bench.whileWaiting(1, () -> down.set(true)).run("query -w 1 -c 1");
+            CtlFixture.CommandRun ran =
+                    bench.whileWaiting(1, () -> down.set(true)).run("query -w 1 -c 1");
 
             assertThat(ran.out().lines())
                     .hasSize(2)

@@ -59,7 +59,8 @@ class SitesTest {
 
     @ParameterizedTest
     @CsvSource({"'', site, west", "pg2, candidate, pg2"})
-    void a_switchover_to_a_site_asks_for_a_candidate_from_there(String answer, String field, String value) {
+    void a_switchover_to_a_site_asks_for_a_candidate_from_there(
+            String answer, String field, String value) {
         CtlFixture.CommandRun ran = bench.run("switchover --site west", "", answer, "", "y");
 
         assertThat(ran.out()).contains("Candidate ['pg2']");
@@ -78,7 +79,8 @@ class SitesTest {
         "switchover --site north --force, in site north",
         "failover --site north, in site north"
     })
-    void a_target_that_does_not_fit_the_site_is_refused_before_any_command(String command, String error) {
+    void a_target_that_does_not_fit_the_site_is_refused_before_any_command(
+            String command, String error) {
         CtlFixture.CommandRun ran = bench.run(command, "pg1", "", "y");
 
         assertThat(ran.code()).isEqualTo(1);

@@ -44,7 +44,8 @@ public final class HttpLine implements AutoCloseable {
     /// A shorter timeout is no evidence that a connection is dead.
     private static final Duration RECONNECT_AFTER = Duration.ofSeconds(1);
 
-    /// How long an unused thread is kept. An idle member queries its peers several times a minute, and should not need new threads for that.
+    /// How long an unused thread is kept. An idle member queries its peers several times a minute,
+    /// and should not need new threads for that.
     private static final Duration THREAD_IDLE = Duration.ofSeconds(90);
 
     private final ExecutorService threads = PlatformThreads.pool("http", THREAD_IDLE);
@@ -109,7 +110,8 @@ public final class HttpLine implements AutoCloseable {
         return send(request, text(Json.LENGTH_MAX), by);
     }
 
-    /// Like the method above, with another body handler. The handler must limit the size of the body.
+    /// Like the method above, with another body handler. The handler must limit the size of the
+    /// body.
     public Reply send(HttpRequest.Builder request, BodyHandler<String> body, Deadline by)
             throws InterruptedException {
         HttpClient used = client();

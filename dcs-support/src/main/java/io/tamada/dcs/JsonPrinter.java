@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// Serializes a tree as ASCII with the given separators.
 final class JsonPrinter {
 
-    /// Stops the recursion in a tree that contains itself. It is above the parser's limit, because a parsed document may be printed as part of another.
+    /// Stops the recursion in a tree that contains itself. It is above the parser's limit, because
+    /// a parsed document may be printed as part of another.
     private static final int DEPTH_MAX = Json.DEPTH_MAX + 8;
 
     private final String comma;

@@ -205,7 +205,8 @@ public final class KeyValueDcs implements DistributedConfigStore {
             case SessionResult.Granted(Session now) -> moveMemberKey(now, by);
             case SessionResult.NotOwner(Session now, _) -> moveMemberKey(now, by);
             case SessionResult.Lost(String reason) -> new WriteResult.Refused(reason);
-            case SessionResult.Unknown(String problem) -> invalidateCache(new WriteResult.Unknown(problem));
+            case SessionResult.Unknown(String problem) ->
+                    invalidateCache(new WriteResult.Unknown(problem));
         };
     }
 

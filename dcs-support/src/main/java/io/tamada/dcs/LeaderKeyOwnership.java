@@ -38,7 +38,8 @@ final class LeaderKeyOwnership {
         watching.decrementAndGet();
     }
 
-    /// Returns the change counter. Call it before reading the key, and pass the result to [#recordOwner].
+    /// Returns the change counter. Call it before reading the key, and pass the result to
+    /// [#recordOwner].
     long changeCount() {
         return changeCount.get();
     }

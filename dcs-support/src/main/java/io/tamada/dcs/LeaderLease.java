@@ -42,7 +42,11 @@ final class LeaderLease {
     /// them may own the key.
     private final Map<String, Session> destinations = new ConcurrentHashMap<>();
 
-    LeaderLease(KeyValueStore store, Sessions sessions, OwnMemberKey own, LeaderKeyOwnership ownership) {
+    LeaderLease(
+            KeyValueStore store,
+            Sessions sessions,
+            OwnMemberKey own,
+            LeaderKeyOwnership ownership) {
         this.store = store;
         this.sessions = sessions;
         this.memberKey = own;
@@ -159,7 +163,8 @@ final class LeaderLease {
         return store.put(KEY, self.value(), Precondition.at(from), to, by);
     }
 
-    /// Whether a leader key that `session` owns still represents the lease that was granted to the session `granted`.
+    /// Whether a leader key that `session` owns still represents the lease that was granted to the
+    /// session `granted`.
     private boolean mayOwn(@Nullable String session, String granted) {
         return session != null && (session.equals(granted) || destinations.containsKey(session));
     }
@@ -184,7 +189,8 @@ final class LeaderLease {
 
     private LeaseResult renewInSession(LeaseGrant held, Session session, Deadline by)
             throws InterruptedException {
-        boolean certain = store.checksOwnerSeparately() && ownership.isCertain(session, by.source());
+        boolean certain =
+                store.checksOwnerSeparately() && ownership.isCertain(session, by.source());
         long changeCount = ownership.changeCount();
         long at = by.source().nanos();
         return switch (store.renewSession(session, certain ? null : KEY, by)) {
@@ -208,7 +214,8 @@ final class LeaderLease {
     private LeaseResult moveToNewSession(LeaseRenewal renewal, LeaseResult renewed, Deadline by)
             throws InterruptedException {
         LeaseGrant held = renewal.held();
-        if (!(sessions.renewOrOpen(renewal.ttl(), by) instanceof SessionResult.Granted(Session next))) {
+        if (!(sessions.renewOrOpen(renewal.ttl(), by)
+                instanceof SessionResult.Granted(Session next))) {
             return renewed;
         }
         WriteResult put = move(held.holder(), held.revision(), next, by);
@@ -219,7 +226,8 @@ final class LeaderLease {
     }
 
     /// Handles a replaced session when it is unknown whether the key moved to the new one.
-    private LeaseResult renewAfterSessionChange(LeaseRenewal renewal, Deadline by) throws InterruptedException {
+    private LeaseResult renewAfterSessionChange(LeaseRenewal renewal, Deadline by)
+            throws InterruptedException {
         LeaseGrant held = renewal.held();
         SessionResult fresh = sessions.renewOrOpen(renewal.ttl(), by);
         if (fresh instanceof SessionResult.Granted(Session session)) {

@@ -14,9 +14,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Overwrites `status` and `history`, the keys in which a leader stores its state for the next election.
+/// Overwrites `status` and `history`, the keys in which a leader stores its state for the next
+/// election.
 ///
-/// A request that has timed out can arrive much later, and would then erase a later leader's position and its reserved timeline. Each write is therefore conditional on the revision that this client saw last. If that revision is outdated, the key is read and written again until the deadline, so the last caller still wins. A client that has lost the leader key does not retry: its write could erase its successor's state, or hide that the other keys were restored from a backup.
+/// A request that has timed out can arrive much later, and would then erase a later leader's
+/// position and its reserved timeline. Each write is therefore conditional on the revision that
+/// this client saw last. If that revision is outdated, the key is read and written again until the
+/// deadline, so the last caller still wins. A client that has lost the leader key does not retry:
+/// its write could erase its successor's state, or hide that the other keys were restored from a
+/// backup.
 ///
 /// [KeyValueDcs] uses this class, and so does a backend that is not built on [KeyValueDcs].
 public final class LeaderWrites {

@@ -67,25 +67,66 @@ class ArchitectureTest {
                     Map.entry("dcs-consul", Set.of("ha-core", "io", "dcs-support")),
                     Map.entry("dcs-kubernetes", Set.of("ha-core", "io", "dcs-support")),
                     Map.entry("testkit", Set.of("ha-core", "io", "dcs-support", "operations")),
-                    Map.entry("pg-manager", Set.of("ha-core", "io", "dcs-support", "operations", "configuration")),
-                    Map.entry("rest-api", Set.of("ha-core", "io", "dcs-support", "operations", "configuration")),
+                    Map.entry(
+                            "pg-manager",
+                            Set.of("ha-core", "io", "dcs-support", "operations", "configuration")),
+                    Map.entry(
+                            "rest-api",
+                            Set.of("ha-core", "io", "dcs-support", "operations", "configuration")),
                     Map.entry("citus", Set.of("ha-core")),
                     Map.entry(
                             "node",
-                            Set.of("ha-core", "io", "dcs-support", "operations", "configuration", "pg-manager", "rest-api", "citus")),
+                            Set.of(
+                                    "ha-core",
+                                    "io",
+                                    "dcs-support",
+                                    "operations",
+                                    "configuration",
+                                    "pg-manager",
+                                    "rest-api",
+                                    "citus")),
                     Map.entry("jdbc", Set.of()),
-                    Map.entry("client", Set.of("ha-core", "io", "dcs-support", "operations", "configuration", "jdbc")),
+                    Map.entry(
+                            "client",
+                            Set.of(
+                                    "ha-core",
+                                    "io",
+                                    "dcs-support",
+                                    "operations",
+                                    "configuration",
+                                    "jdbc")),
                     Map.entry(
                             "agent-cli",
-                            Set.of("ha-core", "io", "dcs-support", "configuration", "rest-api", "node")),
+                            Set.of(
+                                    "ha-core",
+                                    "io",
+                                    "dcs-support",
+                                    "configuration",
+                                    "rest-api",
+                                    "node")),
                     Map.entry(
-                            "ctl-cli", Set.of("ha-core", "io", "dcs-support", "operations", "configuration", "client")),
+                            "ctl-cli",
+                            Set.of(
+                                    "ha-core",
+                                    "io",
+                                    "dcs-support",
+                                    "operations",
+                                    "configuration",
+                                    "client")),
                     Map.entry(
                             "benchmarks", Set.of("ha-core", "dcs-support", "rest-api", "testkit")),
-                    Map.entry("harness", Set.of("ha-core", "io", "dcs-support", "testkit", "pg-manager")),
+                    Map.entry(
+                            "harness",
+                            Set.of("ha-core", "io", "dcs-support", "testkit", "pg-manager")),
                     Map.entry(
                             "simulator",
-                            Set.of("ha-core", "dcs-support", "operations", "testkit", "pg-manager", "rest-api")),
+                            Set.of(
+                                    "ha-core",
+                                    "dcs-support",
+                                    "operations",
+                                    "testkit",
+                                    "pg-manager",
+                                    "rest-api")),
                     Map.entry(
                             "testkit-cluster",
                             Set.of(

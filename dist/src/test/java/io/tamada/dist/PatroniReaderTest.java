@@ -124,7 +124,8 @@ class PatroniReaderTest {
         ConfigDocument document = local.document();
         ConfigDocument postgresql =
                 PostgresSettings.merge(
-                        local.interpretDynamic(local.initialDynamicConfig(), new ArrayList<>()).section("postgresql"),
+                        local.interpretDynamic(local.initialDynamicConfig(), new ArrayList<>())
+                                .section("postgresql"),
                         document.section("postgresql"));
         PostgresSettings postgres =
                 PostgresSettings.of(

@@ -108,8 +108,8 @@ public final class HaAgent implements HaNode, AutoCloseable {
         return ConfigDocument.of(root);
     }
 
-    /// Returns the system identifier of the local data; null if it is unknown, or while a task may be replacing the
-    /// data.
+    /// Returns the system identifier of the local data; null if it is unknown, or while a task may
+    /// be replacing the data.
     private @Nullable SystemId localSystemId() {
         HaStatus status = status();
         return status.task() != null && !status.postgres().isUp() ? null : status.systemId();

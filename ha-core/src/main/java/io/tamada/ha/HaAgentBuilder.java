@@ -129,8 +129,8 @@ public final class HaAgentBuilder {
         return this;
     }
 
-    /// Sets where the member stores its record of the cluster state. Default: the storage that the PostgreSQL control
-    /// provides.
+    /// Sets where the member stores its record of the cluster state. Default: the storage that the
+    /// PostgreSQL control provides.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.

@@ -43,8 +43,8 @@ public interface HaNode {
         return request(request, _ -> {});
     }
 
-    /// Queues a request, and also reports the end of the task that it starts. A reinitialize request is answered long
-    /// before its task ends.
+    /// Queues a request, and also reports the end of the task that it starts. A reinitialize
+    /// request is answered long before its task ends.
     ///
     /// @param taskEnded runs on the engine's thread, and must return immediately. It is not called
     ///   if no task was started, or if the agent stops first
@@ -75,8 +75,8 @@ public interface HaNode {
         return List.of();
     }
 
-    /// Returns the cluster state that this member has recorded. A peer asks for it when it suspects that its DCS is
-    /// outdated.
+    /// Returns the cluster state that this member has recorded. A peer asks for it when it suspects
+    /// that its DCS is outdated.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
@@ -95,8 +95,8 @@ public interface HaNode {
 
     TimeSource time();
 
-    /// Whether the agent has begun to close its clients. Requests to the DCS and to other members then fail, even if
-    /// those are healthy.
+    /// Whether the agent has begun to close its clients. Requests to the DCS and to other members
+    /// then fail, even if those are healthy.
     default boolean isTerminating() {
         return false;
     }

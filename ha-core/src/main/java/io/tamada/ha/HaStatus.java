@@ -42,11 +42,11 @@ import org.jspecify.annotations.Nullable;
 ///   unknown
 /// @param failsafeActive whether the DCS is unreachable and this member is a primary that runs by
 ///   failsafe consent, or a standby that gave consent
-/// @param watchdogFailed whether the member cannot be promoted, for any reason. It is published as Patroni's
-///     `watchdog_failed`, which members of all versions understand
+/// @param watchdogFailed whether the member cannot be promoted, for any reason. It is published as
+///   Patroni's `watchdog_failed`, which members of all versions understand
 /// @param alarm the alarms as one text; null if there are none
-/// @param generation identifies the leader lease after whose end this standby stopped its WAL receiver, which makes its
-///     WAL position final; null while the position can still advance
+/// @param generation identifies the leader lease after whose end this standby stopped its WAL
+///   receiver, which makes its WAL position final; null while the position can still advance
 /// @param task the title of the running task; null if there is none
 /// @param taskDetail the progress of that task
 /// @param rule the ID of the rule that made the last decision

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// in the DCS. Pausing or resuming the cluster is not recorded as a change.
 ///
 /// @param secrets the secrets of the newest configuration. They are kept only in memory, to detect
-///     whether the next configuration changes a secret.
+///   whether the next configuration changes a secret.
 record ConfigHistory(List<Entry> entries, Map<SecretLocation, List<Object>> secrets) {
 
     static final ConfigHistory EMPTY = new ConfigHistory(List.of(), Map.of());
@@ -203,7 +203,9 @@ record ConfigHistory(List<Entry> entries, Map<SecretLocation, List<Object>> secr
         List<SecretLocation> places = new ArrayList<>();
         for (Object item : stored instanceof List<?> list ? list : List.of()) {
             if (item instanceof List<?> pair && pair.size() == 2) {
-                places.add(new SecretLocation(String.valueOf(pair.get(0)), String.valueOf(pair.get(1))));
+                places.add(
+                        new SecretLocation(
+                                String.valueOf(pair.get(0)), String.valueOf(pair.get(1))));
             }
         }
         return places;

@@ -70,7 +70,8 @@ final class ConfigHistoryFile implements AutoCloseable {
         try (events) {
             while (!closed) {
                 HaStatus status = node.status();
-                boolean initialized = status.view() != null && status.role() != MemberRole.UNINITIALIZED;
+                boolean initialized =
+                        status.view() != null && status.role() != MemberRole.UNINITIALIZED;
                 boolean up = status.postgres().isUp();
                 if (up && !wasUp) {
                     // A clone or a rewind may have replaced the file with that of the source
@@ -96,7 +97,8 @@ final class ConfigHistoryFile implements AutoCloseable {
         }
         Path file = SideFile.CONFIGURATION_HISTORY.of(dataDir);
         try {
-            boolean _ = DurableFiles.write(file, seen.toJson(), DurableFiles.permissionsIn(dataDir));
+            boolean _ =
+                    DurableFiles.write(file, seen.toJson(), DurableFiles.permissionsIn(dataDir));
             return true;
         } catch (IOException e) {
             LOG.log(System.Logger.Level.WARNING, "Failed to write {0}: {1}", file, e.toString());

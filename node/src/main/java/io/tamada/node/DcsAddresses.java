@@ -38,7 +38,7 @@ final class DcsAddresses {
     ///
     /// @param moved an observer's connection to the new addresses; this method closes it
     /// @throws IOException if the DCS cannot be read there, or differs from what the member has
-    ///     last seen
+    ///   last seen
     static void check(
             String section,
             DistributedConfigStore moved,

@@ -154,7 +154,8 @@ final class DuplicateNameGuard implements DistributedConfigStore {
     }
 
     /// Whether another agent answers at the address in the key.
-    private boolean isAnotherAgentRunning(MemberStatus key, Deadline by) throws InterruptedException {
+    private boolean isAnotherAgentRunning(MemberStatus key, Deadline by)
+            throws InterruptedException {
         String apiUrl = key.apiUrl();
         if (apiUrl == null) {
             return false;

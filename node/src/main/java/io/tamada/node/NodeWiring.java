@@ -88,7 +88,8 @@ final class NodeWiring {
     }
 
     /// Starts the member. If that fails, nothing is left running.
-    RunningNode start(ListenerDispatcher listeners) throws NodeException, IOException, InterruptedException {
+    RunningNode start(ListenerDispatcher listeners)
+            throws NodeException, IOException, InterruptedException {
         List<AutoCloseable> closedByAgent = new ArrayList<>();
         try {
             components.add(listeners);
@@ -124,7 +125,8 @@ final class NodeWiring {
     /// Creates and starts the components.
     ///
     /// @param closedByAgent collects the components that a started agent closes itself
-    private RunningNode startComponents(ListenerDispatcher listeners, List<AutoCloseable> closedByAgent)
+    private RunningNode startComponents(
+            ListenerDispatcher listeners, List<AutoCloseable> closedByAgent)
             throws NodeException, IOException, InterruptedException {
         TagConflicts.of(local.tags())
                 .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, conflict));
@@ -174,7 +176,9 @@ final class NodeWiring {
         Poolers poolers =
                 pooling == null
                         ? null
-                        : register(components, new Poolers(pooling, () -> psql(live.local()), peers, time));
+                        : register(
+                                components,
+                                new Poolers(pooling, () -> psql(live.local()), peers, time));
         if (citus != null) {
             components.add(citus);
         }
@@ -189,7 +193,9 @@ final class NodeWiring {
         }
         UpgradablePostgres upgradable =
                 new UpgradablePostgres(
-                        new NotifyingPostgresControl(server.control(), serverListeners), server, localUpgrade);
+                        new NotifyingPostgresControl(server.control(), serverListeners),
+                        server,
+                        localUpgrade);
         HaAgent agent =
                 HaAgent.builder()
                         .scope(local.scope())
@@ -212,9 +218,7 @@ final class NodeWiring {
                     // Raft group itself.
                     if (store.servers().isEmpty()
                             && DcsAddresses.differ(
-                                    providers.forSection(next.dcsSection()),
-                                    live.given(),
-                                    next)) {
+                                    providers.forSection(next.dcsSection()), live.given(), next)) {
                         DcsAddresses.check(
                                 next.dcsSection(),
                                 openObserver(next, agent.status().settings(), next.citusGroup()),

@@ -286,6 +286,7 @@ final class RunningNode implements HostProgram {
     }
 
     /// Reads and applies the configuration on the calling thread.
+    ///
     /// @return the changes that need a restart of the agent
     synchronized List<String> reloadNow() throws NodeException {
         if (ended.isDone()) {

@@ -45,7 +45,8 @@ class DnsCacheWarningTest {
             named = "user.name",
             matches = "root",
             disabledReason = "a node refuses to run as root")
-    void an_embedded_member_warns_about_the_default_cache(@TempDir Path directory) throws Exception {
+    void an_embedded_member_warns_about_the_default_cache(@TempDir Path directory)
+            throws Exception {
         DoctorFixture practice = new DoctorFixture(directory.resolve("node"));
         Files.writeString(
                 practice.file, practice.yaml + "lease_guard: off\nwatchdog: {mode: off}\n");

@@ -19,7 +19,8 @@ class DoctorBesideAgentTest {
     @TempDir private Path directory;
 
     @Test
-    void the_port_of_a_running_agent_is_not_reported_even_if_its_api_is_unusable() throws IOException {
+    void the_port_of_a_running_agent_is_not_reported_even_if_its_api_is_unusable()
+            throws IOException {
         DoctorFixture practice = new DoctorFixture(directory.resolve("node"));
         Path lease = RuntimeFiles.lease(practice.data);
         try (ServerSocket api = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"))) {

@@ -76,7 +76,8 @@ class DoctorTest {
     }
 
     @Test
-    void nothing_is_wrong_with_a_member_that_has_data_and_peers_and_certificates() throws Exception {
+    void nothing_is_wrong_with_a_member_that_has_data_and_peers_and_certificates()
+            throws Exception {
         DoctorFixture practice = new DoctorFixture(directory.resolve("second"));
         practice.fillData();
         certificate(practice, "127.0.0.2", Duration.ZERO);

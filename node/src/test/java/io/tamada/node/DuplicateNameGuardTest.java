@@ -147,7 +147,8 @@ class DuplicateNameGuardTest {
     }
 
     @Test
-    void the_key_of_another_agent_shows_a_duplicate_only_when_it_is_rewritten() throws InterruptedException {
+    void the_key_of_another_agent_shows_a_duplicate_only_when_it_is_rewritten()
+            throws InterruptedException {
         registeredFrom("elsewhere", 1);
         DuplicateNameGuard guard = guard(null);
         assertThat(guard.read(soon())).isInstanceOf(ReadResult.Seen.class);

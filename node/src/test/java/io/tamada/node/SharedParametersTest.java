@@ -12,7 +12,8 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The validation and the server's manager agree on the parameters that must be the same on all members.
+/// The validation and the server's manager agree on the parameters that must be the same on all
+/// members.
 class SharedParametersTest {
 
     private static final List<String> VALUES =

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 class StoredKeysTest {
 
     @Test
-    void validation_warns_of_an_unknown_key_in_patronis_copy(@TempDir Path directory) throws Exception {
+    void validation_warns_of_an_unknown_key_in_patronis_copy(@TempDir Path directory)
+            throws Exception {
         DoctorFixture practice = new DoctorFixture(directory.resolve("node"));
         practice.fillData();
         Files.writeString(practice.file, practice.yaml);

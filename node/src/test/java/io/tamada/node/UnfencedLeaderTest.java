@@ -98,7 +98,8 @@ class UnfencedLeaderTest {
     }
 
     @Test
-    void doctor_warns_when_the_guard_is_off_and_the_watchdog_device_is_missing() throws IOException {
+    void doctor_warns_when_the_guard_is_off_and_the_watchdog_device_is_missing()
+            throws IOException {
         DoctorFixture practice = new DoctorFixture(directory.resolve("node"));
         practice.yaml +=
                 "lease_guard: off\nwatchdog: {device: " + directory.resolve("none") + "}\n";

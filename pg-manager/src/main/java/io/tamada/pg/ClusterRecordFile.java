@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the [StoredRecords] in the data directory, on a thread of its own. A [DynamicConfigCache] keeps
-/// the configuration that belongs to them.
+/// Keeps the [StoredRecords] in the data directory, on a thread of its own. A [DynamicConfigCache]
+/// keeps the configuration that belongs to them.
 ///
 /// The file names its member. It is ignored under another scope or name, as after a clone or a
 /// rewind, and in a backup that a user has restored.
@@ -57,8 +57,8 @@ final class ClusterRecordFile implements RecordStorage {
     private volatile boolean closed;
     private boolean failed;
 
-    /// @param unfinishedBootstrap whether the data belongs to an unfinished bootstrap. That creates a new
-    ///     cluster, so any records from its backup are ignored
+    /// @param unfinishedBootstrap whether the data belongs to an unfinished bootstrap. That creates
+    ///   a new cluster, so any records from its backup are ignored
     ClusterRecordFile(Path dataDir, String scope, MemberName name, boolean unfinishedBootstrap) {
         this.dataDir = dataDir;
         this.file = SideFile.CLUSTER_RECORD.of(dataDir);
@@ -73,7 +73,9 @@ final class ClusterRecordFile implements RecordStorage {
         try {
             Map<String, @Nullable Object> all = Json.parseObject(InputReader.text(file));
             boolean own = scope.equals(all.get("scope")) && name.value().equals(all.get("name"));
-            return own && !unfinishedBootstrap && !BackupLabel.isRestoredByUser(new DataDirectory(dataDir))
+            return own
+                            && !unfinishedBootstrap
+                            && !BackupLabel.isRestoredByUser(new DataDirectory(dataDir))
                     ? parse(all)
                     : StoredRecords.NONE;
         } catch (NoSuchFileException _) {

@@ -17,7 +17,7 @@ final class EffectiveSettings implements Supplier<ServerSettings> {
     private volatile ServerSettings current;
 
     /// @param effective computes the effective settings; null to merge the local settings into the
-    ///     dynamic configuration
+    ///   dynamic configuration
     EffectiveSettings(
             ServerSettings local,
             @Nullable Function<ClusterSettings, @Nullable ServerSettings> effective) {

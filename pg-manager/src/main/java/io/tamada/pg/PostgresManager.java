@@ -253,7 +253,8 @@ public final class PostgresManager implements PostgresControl {
 
         parts.dataProbe.maintain();
         parts.probes.maintain();
-        parts.archive.startChecks(probedState.reported(), probedState.seen(), parts.dataProbe.facts().history());
+        parts.archive.startChecks(
+                probedState.reported(), probedState.seen(), parts.dataProbe.facts().history());
         if (!fileMaintenance.isRunning()) {
             fileMaintenance.repeat(this::maintainFiles);
         }
@@ -405,7 +406,8 @@ public final class PostgresManager implements PostgresControl {
                 // A start as a standby erases the evidence that the server was promoted.
                 parts.origin.flush();
             }
-            Optional<Finding> foreignSource = parts.sources.checkSameCluster(task, parts.creation.cluster());
+            Optional<Finding> foreignSource =
+                    parts.sources.checkSameCluster(task, parts.creation.cluster());
             TaskResult result =
                     foreignSource.isEmpty()
                             ? parts.tasks.run(task, progress)

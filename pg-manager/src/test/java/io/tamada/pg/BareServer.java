@@ -38,7 +38,8 @@ public record BareServer(TestServer server) {
         StringBuilder text = new StringBuilder();
         ConfigFiles.appendSetting(text, "restore_command", restoreCommand);
         ConfigFiles.appendSetting(text, "recovery_target_timeline", "latest");
-        ConfigFiles.appendSetting(text, "primary_conninfo", upstream == null ? "" : conninfo(upstream));
+        ConfigFiles.appendSetting(
+                text, "primary_conninfo", upstream == null ? "" : conninfo(upstream));
         if (hasSignalFiles()) {
             append(text);
             Files.writeString(server.data().resolve("standby.signal"), "");
@@ -63,8 +64,10 @@ public record BareServer(TestServer server) {
     public void configure(Map<String, String> parameters) throws IOException {
         StringBuilder text = new StringBuilder();
         ConfigFiles.appendSetting(text, "port", Integer.toString(server.port));
-        ConfigFiles.appendSetting(text, "hba_file", server.data().resolve("pg_hba.conf").toString());
-        ConfigFiles.appendSetting(text, "ident_file", server.data().resolve("pg_ident.conf").toString());
+        ConfigFiles.appendSetting(
+                text, "hba_file", server.data().resolve("pg_hba.conf").toString());
+        ConfigFiles.appendSetting(
+                text, "ident_file", server.data().resolve("pg_ident.conf").toString());
         parameters.forEach((name, value) -> ConfigFiles.appendSetting(text, name, value));
         append(text);
     }

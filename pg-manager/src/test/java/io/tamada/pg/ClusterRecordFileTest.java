@@ -37,7 +37,8 @@ class ClusterRecordFileTest {
         Files.writeString(
                 data.resolve("tamada.cluster"),
                 "{\"scope\":\"demo\",\"name\":\"a\",\"record\":" + record + "}");
-        try (ClusterRecordFile file = new ClusterRecordFile(data, scope, MemberName.of(name), unfinished)) {
+        try (ClusterRecordFile file =
+                new ClusterRecordFile(data, scope, MemberName.of(name), unfinished)) {
             return file.read().own();
         }
     }
@@ -58,7 +59,8 @@ class ClusterRecordFileTest {
     }
 
     @Test
-    void a_restored_backup_has_no_record_but_a_clone_or_rewind_by_the_agent_keeps_it() throws IOException {
+    void a_restored_backup_has_no_record_but_a_clone_or_rewind_by_the_agent_keeps_it()
+            throws IOException {
         Path label = data.resolve("backup_label");
         Files.writeString(label, "BACKUP METHOD: pg_rewind\n");
         assertThat(read(RECORD, "demo", "a", false)).isNotEqualTo(ClusterRecord.NONE);
@@ -83,13 +85,15 @@ class ClusterRecordFileTest {
     }
 
     @Test
-    void what_was_learned_is_stored_beside_the_own_record_and_ignored_in_a_copy() throws IOException {
+    void what_was_learned_is_stored_beside_the_own_record_and_ignored_in_a_copy()
+            throws IOException {
         String later = RECORD.replace("\"timeline\":2", "\"timeline\":3");
         StoredRecords both =
                 new StoredRecords(
                         read(RECORD, "demo", "a", false), read(later, "demo", "a", false));
         Files.createFile(data.resolve("PG_VERSION"));
-        try (ClusterRecordFile file = new ClusterRecordFile(data, "demo", MemberName.of("a"), false)) {
+        try (ClusterRecordFile file =
+                new ClusterRecordFile(data, "demo", MemberName.of("a"), false)) {
             assertThat(file.read().learned()).as("in a file of release 0.7.0").isNull();
 
             file.save(both);

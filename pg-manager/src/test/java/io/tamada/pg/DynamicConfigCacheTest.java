@@ -30,14 +30,17 @@ class DynamicConfigCacheTest {
     }
 
     @Test
-    void the_next_agent_gets_the_saved_configuration_unless_the_bootstrap_is_unfinished() throws IOException {
+    void the_next_agent_gets_the_saved_configuration_unless_the_bootstrap_is_unfinished()
+            throws IOException {
         Files.writeString(directory.resolve("PG_VERSION"), "17");
         ConfigDocument edited = ConfigDocument.of(Map.of("synchronous_mode", true));
-        try (ClusterRecordFile storage = new ClusterRecordFile(directory, "demo", MemberName.of("a"), false)) {
+        try (ClusterRecordFile storage =
+                new ClusterRecordFile(directory, "demo", MemberName.of("a"), false)) {
             storage.startSavingConfig(() -> edited);
             Eventually.await("the copy", () -> storage.readConfig().equals(Optional.of(edited)));
         }
-        try (ClusterRecordFile storage = new ClusterRecordFile(directory, "demo", MemberName.of("a"), true)) {
+        try (ClusterRecordFile storage =
+                new ClusterRecordFile(directory, "demo", MemberName.of("a"), true)) {
             assertThat(storage.readConfig()).isEmpty();
         }
     }

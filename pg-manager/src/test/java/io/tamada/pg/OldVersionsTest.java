@@ -59,7 +59,8 @@ class OldVersionsTest extends ServerFixture {
     /// The agent of a clone starts before the name of the WAL directory is known.
     @ParameterizedTest
     @ValueSource(strings = {"9.6", "10"})
-    void a_promoted_clone_does_not_archive_the_last_segment_of_its_backup(String version) throws Exception {
+    void a_promoted_clone_does_not_archive_the_last_segment_of_its_backup(String version)
+            throws Exception {
         TestServer one = server("one", version);
         TestServer two = server("two", version);
         one.bootstrap(two);

@@ -297,7 +297,8 @@ class RealPostgresTest extends ServerFixture {
     /// With archiving, a WAL switch precedes the shutdown checkpoint.
     @ParameterizedTest
     @ValueSource(strings = {"off", "on"})
-    void an_expected_shutdown_is_read_without_running_postgresql_programs(String archiving) throws Exception {
+    void an_expected_shutdown_is_read_without_running_postgresql_programs(String archiving)
+            throws Exception {
         TestServer one =
                 server(
                         "one",

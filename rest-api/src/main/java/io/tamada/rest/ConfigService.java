@@ -9,7 +9,8 @@ import java.util.Optional;
 /// Tries dynamic configurations on this member, and remembers the previous ones.
 public interface ConfigService {
 
-    /// The result of trying a configuration on a member. Each message begins with the setting's name.
+    /// The result of trying a configuration on a member. Each message begins with the setting's
+    /// name.
     ///
     /// @param problems new mistakes that are the same on all members
     /// @param notes new remarks that are the same on all members
@@ -29,7 +30,8 @@ public interface ConfigService {
     /// One change of the dynamic configuration.
     ///
     /// @param time when the member first saw this configuration
-    /// @param changes the differences from the previous configuration, without secrets; empty for the oldest
+    /// @param changes the differences from the previous configuration, without secrets; empty for
+    ///   the oldest
     record Change(Instant time, List<String> changes) {}
 
     /// Tries a complete configuration, and changes nothing.

@@ -79,7 +79,9 @@ public interface HostProgram {
         return Map.of();
     }
 
-    /// Returns the observations for the cluster's health that only the host application can make. They are published as `tamada.observed`. Without them, the health report gives no guarantee that depends on them. Must not block.
+    /// Returns the observations for the cluster's health that only the host application can make.
+    /// They are published as `tamada.observed`. Without them, the health report gives no guarantee
+    /// that depends on them. Must not block.
     ///
     /// @hidden
     @SuppressWarnings({"exports", "InvalidBlockTag"})

@@ -58,7 +58,8 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     /// An upper bound; the deadline of a request is usually shorter.
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
-    /// How often idle connections to the peers are used to keep them open. This is shorter than the 30 s after which the client and the REST server close them.
+    /// How often idle connections to the peers are used to keep them open. This is shorter than the
+    /// 30 s after which the client and the REST server close them.
     private static final Duration WARM_INTERVAL = Duration.ofSeconds(15);
 
     private static final Duration WAKE_TIMEOUT = Duration.ofSeconds(2);
@@ -88,7 +89,8 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         threads = PlatformThreads.pool("peers");
         client = new HttpLine(ClientTls.context(settings, time), CONNECT_TIMEOUT);
         Credentials credentials = settings.credentials();
-        // Only full verification identifies a member. Another service can have a certificate from the same CA.
+        // Only full verification identifies a member. Another service can have a certificate from
+        // the same CA.
         login =
                 new MemberLogin(
                         credentials == null ? null : credentials.joined(),
@@ -133,10 +135,13 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     public Map<MemberName, Consent> failsafe(FailsafePing ping, Collection<Peer> peers, Deadline by)
             throws InterruptedException {
         Peer self = new Peer(ping.name(), ping.apiUrl());
-        return consents("POST", PeerDocuments.ping(ping), peers, by, peer -> failsafeListProbe(self, peer));
+        return consents(
+                "POST", PeerDocuments.ping(ping), peers, by, peer -> failsafeListProbe(self, peer));
     }
 
-    /// Returns a request that identifies a Patroni member by its failsafe list, which must have both members at their addresses. Patroni serves that list from memory. For its status it queries PostgreSQL, and a hung server must not keep the primary from getting consent.
+    /// Returns a request that identifies a Patroni member by its failsafe list, which must have
+    /// both members at their addresses. Patroni serves that list from memory. For its status it
+    /// queries PostgreSQL, and a hung server must not keep the primary from getting consent.
     private static List<MemberLogin.IdentityProbe> failsafeListProbe(Peer self, Peer peer) {
         return List.of(
                 new MemberLogin.IdentityProbe(
@@ -248,7 +253,9 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                         response.headers()
                                 .firstValue("Date")
                                 .map(HttpPeerClient::clock)
-                                .orElse(new PeerClock.ClockUnknown("the response has no Date header")),
+                                .orElse(
+                                        new PeerClock.ClockUnknown(
+                                                "the response has no Date header")),
                 PeerClock.ClockUnknown::new);
     }
 
@@ -380,7 +387,8 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         }
     }
 
-    /// Sends a request to one member. Fails with [UnidentifiedServerException] if another server responds at the member's address.
+    /// Sends a request to one member. Fails with [UnidentifiedServerException] if another server
+    /// responds at the member's address.
     private CompletableFuture<HttpResponse<String>> sendTo(
             MemberIdentity group,
             MemberName member,
@@ -405,13 +413,15 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                                 .thenApply(found -> {
                                     if (response.statusCode() == MemberIdentity.MISDIRECTED
                                             || found.contradicts(wanted)) {
-                                        throw new UnidentifiedServerException(wanted.misdirectedMessage());
+                                        throw new UnidentifiedServerException(
+                                                wanted.misdirectedMessage());
                                     }
                                     return response;
                                 }));
     }
 
-    /// Returns the identity of the server that responded. Patroni and earlier releases ignore the recipient header, so their status is requested if necessary.
+    /// Returns the identity of the server that responded. Patroni and earlier releases ignore the
+    /// recipient header, so their status is requested if necessary.
     private CompletableFuture<MemberIdentity> responder(
             HttpResponse<String> response, Deadline by, Queue<CompletableFuture<?>> exchanges) {
         MemberIdentity stated = MemberIdentity.ofStatus(response.body());
@@ -420,7 +430,8 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                 || !UNIDENTIFIED_PATHS.contains(response.uri().getPath())) {
             return CompletableFuture.completedFuture(stated);
         }
-        // Wait for only half the remaining time. Patroni queries PostgreSQL for its status, and a hung server must not keep the primary from getting consent.
+        // Wait for only half the remaining time. Patroni queries PostgreSQL for its status, and a
+        // hung server must not keep the primary from getting consent.
         return send(
                         builder(response.uri().toString(), "/patroni").GET(),
                         by.within(by.remaining().dividedBy(2)),

@@ -41,9 +41,13 @@ public record PeerSettings(
 
     /// Parses the `ctl` section, falling back to `restapi` for unset values.
     ///
-    /// `ctl.verify_peers` (`none`, `chain`, `full`) sets the verification. Otherwise the chain is verified if a client certificate is configured, as in Patroni. With only a CA, the issuer is verified unless `ctl.insecure` is set. The dates are then ignored, because an expired certificate must not prevent a failover.
+    /// `ctl.verify_peers` (`none`, `chain`, `full`) sets the verification. Otherwise the chain is
+    /// verified if a client certificate is configured, as in Patroni. With only a CA, the issuer is
+    /// verified unless `ctl.insecure` is set. The dates are then ignored, because an expired
+    /// certificate must not prevent a failover.
     ///
-    /// @throws IllegalArgumentException if a value is invalid; the message gives the setting, its value and the valid values
+    /// @throws IllegalArgumentException if a value is invalid; the message gives the setting, its
+    ///   value and the valid values
     public static PeerSettings of(ConfigDocument ctl, ConfigDocument restapi) {
         Credentials own = Credentials.of("ctl", ctl);
         Path certfile = path(ctl, "certfile");

@@ -12,8 +12,8 @@ import io.tamada.rest.auth.AuthRateLimiter;
 import io.tamada.rest.auth.Authorization;
 import io.tamada.rest.auth.HostAddressCache;
 import io.tamada.rest.auth.MemberHosts;
-import io.tamada.rest.endpoint.RequestLimiter;
 import io.tamada.rest.endpoint.HealthCheck;
+import io.tamada.rest.endpoint.RequestLimiter;
 import io.tamada.rest.endpoint.Routes;
 import io.tamada.rest.endpoint.SenderCheck;
 import io.tamada.rest.http.CipherSuites;
@@ -90,7 +90,8 @@ public final class RestServer implements AutoCloseable {
         return start(settings, RestTransition.NONE, node, program);
     }
 
-    /// Like [#start(RestSettings, HaNode, HostProgram)], with the additional settings for a change of the password or of TLS.
+    /// Like [#start(RestSettings, HaNode, HostProgram)], with the additional settings for a change
+    /// of the password or of TLS.
     public static RestServer start(
             RestSettings settings, RestTransition transition, HaNode node, HostProgram program)
             throws IOException {
@@ -111,7 +112,8 @@ public final class RestServer implements AutoCloseable {
     }
 
     /// @param accessRules the access rules for this listener
-    private HttpTransport listen(RestSettings restSettings, @Nullable ServerTls serverTls, Authorization accessRules)
+    private HttpTransport listen(
+            RestSettings restSettings, @Nullable ServerTls serverTls, Authorization accessRules)
             throws IOException {
         RestSettings.Tls secure = restSettings.tls();
         if (secure != null && CipherSuites.excludeTls12(secure.ciphers())) {
@@ -128,7 +130,11 @@ public final class RestServer implements AutoCloseable {
                     request -> handle(request, accessRules));
         } catch (SocketException e) {
             throw new IOException(
-                    "restapi.listen: cannot listen on " + restSettings.listen() + ": " + Errors.text(e), e);
+                    "restapi.listen: cannot listen on "
+                            + restSettings.listen()
+                            + ": "
+                            + Errors.text(e),
+                    e);
         } catch (UnresolvedAddressException e) {
             throw new IOException(
                     "restapi.listen: cannot listen on "
@@ -147,7 +153,8 @@ public final class RestServer implements AutoCloseable {
         reload(next, RestTransition.NONE);
     }
 
-    /// Like [#reload(RestSettings)], with the additional settings for a change of the password or of TLS.
+    /// Like [#reload(RestSettings)], with the additional settings for a change of the password or
+    /// of TLS.
     public synchronized void reload(RestSettings next, RestTransition transition)
             throws IOException {
         ServerTls nextTls = tls;
@@ -202,7 +209,8 @@ public final class RestServer implements AutoCloseable {
         return handle(request, authorization);
     }
 
-    /// Handles a request. A request for another member is refused before authentication, so that its password is not counted as a failed login.
+    /// Handles a request. A request for another member is refused before authentication, so that
+    /// its password is not counted as a failed login.
     private Response handle(Request request, Authorization accessRules) {
         String recipient = request.recipient();
         if (recipient == null) {
@@ -229,7 +237,10 @@ public final class RestServer implements AutoCloseable {
                 case Routes.Match.Health(HealthCheck check) ->
                         withoutBodyForProbe(request, health(check, request, accessRules));
                 case Routes.Match.Found(Routes.Route route) ->
-                        withoutBodyForProbe(request, authorizeAndHandle(route, request, accessRules).withImpliedErrorCode());
+                        withoutBodyForProbe(
+                                request,
+                                authorizeAndHandle(route, request, accessRules)
+                                        .withImpliedErrorCode());
                 case Routes.Match.WrongMethod(String allowed) ->
                         Response.text(405, "Method not allowed; use " + allowed)
                                 .with("Allow", allowed);
@@ -242,16 +253,22 @@ public final class RestServer implements AutoCloseable {
         }
     }
 
-    /// Handles a health check. The status code is public, but the body is omitted if reads require authentication and the client has none.
+    /// Handles a health check. The status code is public, but the body is omitted if reads require
+    /// authentication and the client has none.
     private Response health(HealthCheck check, Request request, Authorization accessRules)
             throws InterruptedException {
         Response response = routes.health(check, request);
-        return accessRules.refusal(Authorization.AccessLevel.READS_DETAILS, request, node.status().view()) == null
+        return accessRules.refusal(
+                                Authorization.AccessLevel.READS_DETAILS,
+                                request,
+                                node.status().view())
+                        == null
                 ? response
                 : response.withoutBody();
     }
 
-    private Response authorizeAndHandle(Routes.Route route, Request request, Authorization accessRules)
+    private Response authorizeAndHandle(
+            Routes.Route route, Request request, Authorization accessRules)
             throws InterruptedException {
         ClusterView view = node.status().view();
         Response refusal = accessRules.refusal(route.accessLevelFor(request), request, view);
@@ -263,9 +280,12 @@ public final class RestServer implements AutoCloseable {
         }
         boolean isOperator =
                 !route.forOperators().equals(route.endpoint())
-                        && accessRules.refusal(Authorization.AccessLevel.CHANGES_STATE, request, view) == null;
+                        && accessRules.refusal(
+                                        Authorization.AccessLevel.CHANGES_STATE, request, view)
+                                == null;
         return requestLimiter.handle(
-                isOperator ? new Routes.Route(route.accessLevel(), route.forOperators()) : route, request);
+                isOperator ? new Routes.Route(route.accessLevel(), route.forOperators()) : route,
+                request);
     }
 
     private static Response withoutBodyForProbe(Request request, Response response) {

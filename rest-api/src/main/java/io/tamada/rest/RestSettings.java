@@ -120,7 +120,8 @@ public record RestSettings(
                     Duration.ofSeconds(number(section, AgentKeys.RESTAPI_REQUEST_TIMEOUT)));
         }
 
-        /// Returns the time in which a request must be received, or a response sent. It stops a client that keeps sending or reading, but too slowly.
+        /// Returns the time in which a request must be received, or a response sent. It stops a
+        /// client that keeps sending or reading, but too slowly.
         public Duration transferTimeout() {
             return Collections.max(
                     List.of(Duration.ofSeconds(10), handshakeTimeout, requestTimeout));
@@ -252,7 +253,8 @@ public record RestSettings(
             case "original" -> ServerTokens.ORIGINAL;
             case "minimal" -> ServerTokens.MINIMAL;
             case "productonly" -> ServerTokens.PRODUCT_ONLY;
-            default -> throw invalidSetting("server_tokens", text, "Original, Minimal or ProductOnly");
+            default ->
+                    throw invalidSetting("server_tokens", text, "Original, Minimal or ProductOnly");
         };
     }
 
@@ -323,7 +325,8 @@ public record RestSettings(
         Object raw = section.at(key.leaf());
         return raw == null
                 ? key.defaultValue()
-                : Values.bool(raw).orElseThrow(() -> invalidSetting(key.leaf(), raw, "true or false"));
+                : Values.bool(raw)
+                        .orElseThrow(() -> invalidSetting(key.leaf(), raw, "true or false"));
     }
 
     private static long number(ConfigDocument section, Key.Amount key) {
@@ -333,12 +336,14 @@ public record RestSettings(
         }
         long value = Values.integer(raw).orElse(key.min() - 1);
         if (!key.allows(value)) {
-            throw invalidSetting(key.leaf(), raw, "a number from " + key.min() + " to " + key.max());
+            throw invalidSetting(
+                    key.leaf(), raw, "a number from " + key.min() + " to " + key.max());
         }
         return value;
     }
 
-    private static IllegalArgumentException invalidSetting(String key, Object value, String allowed) {
+    private static IllegalArgumentException invalidSetting(
+            String key, Object value, String allowed) {
         return new IllegalArgumentException(
                 "restapi." + key + ": '" + value + "' is not " + allowed);
     }

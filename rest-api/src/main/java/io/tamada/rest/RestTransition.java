@@ -7,7 +7,8 @@ import io.tamada.ha.settings.Key;
 import java.util.List;
 import java.util.Objects;
 
-/// The settings that relax the [RestSettings]. They let the members and their clients change the password or TLS one at a time, and let clients read the dynamic configuration without a login.
+/// The settings that relax the [RestSettings]. They let the members and their clients change the
+/// password or TLS one at a time, and let clients read the dynamic configuration without a login.
 public final class RestTransition {
     /// The defaults, which relax nothing.
     public static final RestTransition NONE = of(ConfigDocument.EMPTY);

@@ -64,8 +64,8 @@ class CrossOriginTest {
                 "a broken origin                      | 403 | 403 | Host: 10.0.0.1:8008; Origin: http://[",
                 "a foreign name that leads here       | 403 | 202 | Host: evil.example:8008; Origin: http://evil.example:8008",
             })
-    void only_the_console_may_send_commands_from_a_browser(String who, int open, int guarded, String headers)
-            throws IOException {
+    void only_the_console_may_send_commands_from_a_browser(
+            String who, int open, int guarded, String headers) throws IOException {
         try (RestServer withoutPassword = server(Map.of());
                 RestServer withPassword = server(PASSWORD)) {
             assertThat(send(withoutPassword, "POST /reload", headers).status())

@@ -75,7 +75,8 @@ class EventsTest {
     void events_are_sent_in_order() throws Exception {
         try (Reader reader = new Reader()) {
             node.publishEvent(new HaEvent.RoleChanged(AT, MemberRole.REPLICA, MemberRole.PRIMARY));
-            node.publishEvent(new HaEvent.MemberChanged(AT, MemberName.of("b"), "replica", "streaming"));
+            node.publishEvent(
+                    new HaEvent.MemberChanged(AT, MemberName.of("b"), "replica", "streaming"));
             assertThat(reader.next("event:")).isEqualTo("event: role");
             assertThat(reader.next("data:"))
                     .contains("\"after\": \"primary\"")

@@ -36,7 +36,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A member without an HA engine. The test sets its status, its DCS is in memory, and its clock advances only when something waits.
+/// A member without an HA engine. The test sets its status, its DCS is in memory, and its clock
+/// advances only when something waits.
 public final class FakeNode implements HaNode {
 
     final ManualTime time = new ManualTime();

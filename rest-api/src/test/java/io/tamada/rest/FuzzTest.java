@@ -13,7 +13,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Sends invalid bodies, generated from a seed. Each must get a 4xx response and change nothing. Set `-Dtamada.fuzz.inputs` for more inputs, and `-Dtamada.fuzz.seed` for other ones.
+/// Sends invalid bodies, generated from a seed. Each must get a 4xx response and change nothing.
+/// Set `-Dtamada.fuzz.inputs` for more inputs, and `-Dtamada.fuzz.seed` for other ones.
 class FuzzTest {
 
     private static final int INPUTS = Integer.getInteger("tamada.fuzz.inputs", 10_000);

@@ -48,8 +48,8 @@ class HttpConnectionTest {
 
     @ParameterizedTest
     @CsvSource({"GET /primary, HTTP/1.1 200", "POST /restart, ''"})
-    void the_end_of_the_input_completes_only_a_request_that_changes_nothing(String request, String answer)
-            throws IOException {
+    void the_end_of_the_input_completes_only_a_request_that_changes_nothing(
+            String request, String answer) throws IOException {
         try (Socket socket = RawHttp.connect(server.address())) {
             send(socket, request + " HTTP/1.0\n");
             socket.shutdownOutput();

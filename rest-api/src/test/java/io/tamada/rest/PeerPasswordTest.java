@@ -103,7 +103,8 @@ class PeerPasswordTest {
     }
 
     @Test
-    void patroni_consents_without_a_status_if_its_failsafe_list_has_both_members() throws Exception {
+    void patroni_consents_without_a_status_if_its_failsafe_list_has_both_members()
+            throws Exception {
         String list = "{\"pg0\": \"%s\", \"pg1\": \"%s\"}".formatted(peer.apiUrl(), OWN_URL);
         other.serve(200, request -> request.equals("GET /failsafe") ? list : "Accepted");
         assertThat(client.failsafe(PING, List.of(peer), soon()).get(peer.name()))

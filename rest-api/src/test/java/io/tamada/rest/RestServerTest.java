@@ -258,7 +258,8 @@ class RestServerTest {
     }
 
     @Test
-    void cluster_history_config_and_failsafe_come_from_the_snapshot_with_its_age() throws Exception {
+    void cluster_history_config_and_failsafe_come_from_the_snapshot_with_its_age()
+            throws Exception {
         node.time.advance(Duration.ofMillis(1500));
         Answer cluster = RawHttp.get(address, "/cluster");
         assertThat(cluster.status()).isEqualTo(200);
@@ -680,8 +681,8 @@ class RestServerTest {
 
     @ParameterizedTest
     @CsvSource({"true, 409, changed concurrently", "false, 502, quota exceeded"})
-    void a_refused_patch_is_a_conflict_only_if_the_key_has_changed(boolean changes, int status, String text)
-            throws Exception {
+    void a_refused_patch_is_a_conflict_only_if_the_key_has_changed(
+            boolean changes, int status, String text) throws Exception {
         RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}");
         DistributedConfigStore real = node.store;
         InvocationHandler refusing =
@@ -746,7 +747,8 @@ class RestServerTest {
                 "POST | /failover | {\"candidate\": \"nobody\"} | no_such_member",
                 "DELETE | /switchover | {} | nothing_to_do"
             })
-    void a_refusal_has_a_code(String method, String path, String body, String code) throws Exception {
+    void a_refusal_has_a_code(String method, String path, String body, String code)
+            throws Exception {
         RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}");
 
         assertThat(RawHttp.send(address, method, path, body).header("Tamada-Error"))
@@ -761,7 +763,8 @@ class RestServerTest {
                 "master_stop_timeout\": -1",
                 "maximum_lag_on_failover\": -1"
             })
-    void a_number_that_stands_for_the_default_is_accepted_with_a_note(String setting) throws Exception {
+    void a_number_that_stands_for_the_default_is_accepted_with_a_note(String setting)
+            throws Exception {
         String patch = "{\"synchronous_mode\": true, \"" + setting + "}";
 
         assertThat(RawHttp.send(address, "PATCH", "/config?dry_run=true", patch).body())
@@ -777,7 +780,8 @@ class RestServerTest {
                 "{\"standby_cluster\": null}",
                 "{\"profile\": \"fast\"}"
             })
-    void a_stored_invalid_value_does_not_block_the_change_that_activates_it(String patch) throws Exception {
+    void a_stored_invalid_value_does_not_block_the_change_that_activates_it(String patch)
+            throws Exception {
         Map<String, Object> stored =
                 new HashMap<>(Map.of("synchronous_node_count", "two", "ttl", "soon"));
         if (patch.contains("standby_cluster")) {
@@ -974,7 +978,8 @@ class RestServerTest {
 
     @Test
     @Tag("slow")
-    void a_client_that_sends_nothing_is_disconnected_after_the_request_timeout() throws IOException {
+    void a_client_that_sends_nothing_is_disconnected_after_the_request_timeout()
+            throws IOException {
         server.reload(settings(Map.of("request_timeout", 1)));
         // The socket gives up before the timeout of an idle connection.
         try (Socket silent = RawHttp.connect(server.address())) {
@@ -983,7 +988,8 @@ class RestServerTest {
     }
 
     @Test
-    void a_reload_changes_the_maximum_size_of_a_body_except_for_failsafe_requests() throws IOException {
+    void a_reload_changes_the_maximum_size_of_a_body_except_for_failsafe_requests()
+            throws IOException {
         String body = "{\"name\": \"pg1\"}" + " ".repeat(1024);
         assertThat(RawHttp.send(address, "POST", "/wakeup", body).status()).isEqualTo(200);
 

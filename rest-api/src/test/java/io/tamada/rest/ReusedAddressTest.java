@@ -89,15 +89,17 @@ class ReusedAddressTest {
         "'',pg2,7000000000000000001,false",
         "'',pg0,7000000000000000002,false"
     })
-    void a_request_for_another_member_has_no_effect(String suffix, String name, String id, boolean right)
-            throws Exception {
+    void a_request_for_another_member_has_no_effect(
+            String suffix, String name, String id, boolean right) throws Exception {
         client.expectCluster(node.status().scope() + suffix, cluster(id));
         var _ = cluster("7000000000000000001");
         Peer peer = peer(name, server.address().getPort());
         assertThat(client.isAlive(peer, soon())).isEqualTo(right);
         assertThat(client.forward(peer, "POST", "/reload", null, soon()))
                 .isInstanceOf(
-                        right ? MemberRelay.Reply.Answered.class : MemberRelay.Reply.NoMemberResponse.class);
+                        right
+                                ? MemberRelay.Reply.Answered.class
+                                : MemberRelay.Reply.NoMemberResponse.class);
         assertThat(reloads).hasValue(right ? 1 : 0);
     }
 
@@ -133,8 +135,8 @@ class ReusedAddressTest {
         "pg1,http://y/patroni,true",
         "pg2,http://x/patroni,true"
     })
-    void a_ping_that_names_no_recipient_must_come_from_a_member(String name, String url, boolean refused)
-            throws Exception {
+    void a_ping_that_names_no_recipient_must_come_from_a_member(
+            String name, String url, boolean refused) throws Exception {
         var _ = store(new DcsEntry.Failsafe(FailsafeList.ofAll(Map.of(MemberName.of(name), url))));
         Peer peer = peer("pg0", server.address().getPort());
         assertThat(client.failsafe(PING, List.of(peer), soon()).toString().contains("421"))
@@ -152,7 +154,9 @@ class ReusedAddressTest {
 
         assertThat(client.toOtherGroup().forward(peer, "GET", question, null, soon()))
                 .isInstanceOf(
-                        right ? MemberRelay.Reply.Answered.class : MemberRelay.Reply.NoMemberResponse.class);
+                        right
+                                ? MemberRelay.Reply.Answered.class
+                                : MemberRelay.Reply.NoMemberResponse.class);
         assertThat(client.forward(peer, "GET", question, null, soon()))
                 .isInstanceOf(MemberRelay.Reply.NoMemberResponse.class);
     }

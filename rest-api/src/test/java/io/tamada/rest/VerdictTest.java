@@ -86,7 +86,8 @@ class VerdictTest {
     }
 
     @Test
-    void a_member_that_cannot_see_the_leader_does_not_hide_an_outage_from_the_alerts() throws IOException {
+    void a_member_that_cannot_see_the_leader_does_not_hide_an_outage_from_the_alerts()
+            throws IOException {
         node.status = Statuses.replica().at(node.time).view(view.build()).build();
         node.documents.clear();
         assertThat(get("/verdict")).contains("\"state\": \"unknown\"");
@@ -215,7 +216,8 @@ class VerdictTest {
 
     @Test
     void a_missing_member_keeps_its_name() throws IOException {
-        node.publishEvent(new HaEvent.MemberChanged(Instant.EPOCH, MemberName.of("PG-2"), null, null));
+        node.publishEvent(
+                new HaEvent.MemberChanged(Instant.EPOCH, MemberName.of("PG-2"), null, null));
         view.status(new ClusterStatus(Lsn.of(END), Map.of(), Set.of("pg0", "pg1", "pg_2")));
         node.status = Statuses.primary().at(node.time).view(view.build()).build();
         assertThat(get("/verdict")).contains("\"state\": \"degraded\"", "\"missing\": [\"PG-2\"]");

@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Sends malformed requests, generated from a seed. Each must get a 4xx response or a closed connection, change nothing, and leak no connection. Set `-Dtamada.fuzz.inputs` for more inputs, and `-Dtamada.fuzz.seed` for other ones.
+/// Sends malformed requests, generated from a seed. Each must get a 4xx response or a closed
+/// connection, change nothing, and leak no connection. Set `-Dtamada.fuzz.inputs` for more inputs,
+/// and `-Dtamada.fuzz.seed` for other ones.
 @Tag("full")
 class WireFuzzTest {
 

@@ -67,7 +67,9 @@ public final class AgentLog implements AutoCloseable {
     /// @throws IOException if the log file cannot be written; the previous settings stay in effect
     public synchronized void configure(LogSettings changed, Redactor redactor) throws IOException {
         LogSettings next =
-                settings.directory() == null ? changed : changed.withDirectory(settings.directory());
+                settings.directory() == null
+                        ? changed
+                        : changed.withDirectory(settings.directory());
         handler.use(
                 sink(next, stderr), new LineFormatter(next, redactor), new HeartbeatFilter(next));
         handler.setCapacity(next.queueSizeMax());

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// The parsed `log` section.
 ///
 /// @param json whether to write one JSON object per line instead of text
-/// @param tracebackLevel the level at which stack traces are written: DEBUG means only if `level` is DEBUG
+/// @param tracebackLevel the level at which stack traces are written: DEBUG means only if `level`
+///   is DEBUG
 /// @param format the line pattern
 /// @param fields for JSON lines, the output name of each field
 /// @param dateFormat a strftime pattern; null for the default format with milliseconds

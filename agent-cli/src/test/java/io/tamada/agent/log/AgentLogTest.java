@@ -62,7 +62,8 @@ class AgentLogTest {
     }
 
     @Test
-    void netty_warns_about_a_missing_mac_address_only_if_its_logger_is_configured() throws IOException {
+    void netty_warns_about_a_missing_mac_address_only_if_its_logger_is_configured()
+            throws IOException {
         String plain = "io.netty.util.internal.MacAddressUtil";
         String shaded = "io.grpc.netty.shaded." + plain;
         AgentLog log = start(Map.of());

@@ -14,8 +14,8 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.operations.health.HealthFacts;
 import io.tamada.operations.plan.Consequence;
-import io.tamada.operations.plan.internal.Plan;
 import io.tamada.operations.plan.internal.MemberSurvey;
+import io.tamada.operations.plan.internal.Plan;
 import io.tamada.operations.protocol.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,7 +126,10 @@ public record ClusterAccess(
                 group.view(),
                 group.settings(),
                 group.fromDcs(),
-                MemberSurvey.of(group.view(), asked, members -> reports(members, HealthFacts.FRESH_STATUS_PATH)));
+                MemberSurvey.of(
+                        group.view(),
+                        asked,
+                        members -> reports(members, HealthFacts.FRESH_STATUS_PATH)));
     }
 
     /// Plans an operation on members that may be in different Citus groups. The first refusal is

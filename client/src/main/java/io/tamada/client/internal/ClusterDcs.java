@@ -293,7 +293,8 @@ public final class ClusterDcs implements AutoCloseable {
     private WriteResult change(Write write) {
         if (limit.hasPassed()) {
             throw new ClientException.InvalidRequest(
-                    Reason.TIMED_OUT, "Nothing was written to the DCS: " + CallTimeout.EXPIRED_MESSAGE);
+                    Reason.TIMED_OUT,
+                    "Nothing was written to the DCS: " + CallTimeout.EXPIRED_MESSAGE);
         }
         try {
             return write.send(deadline());

@@ -62,8 +62,8 @@ final class ConfigProgress {
     private boolean ended;
     private @Nullable String doubt;
 
-    /// @param needsConfirmation true to wait until the member confirms the configuration; false to wait
-    ///   only if it shows that it has not applied it yet
+    /// @param needsConfirmation true to wait until the member confirms the configuration; false to
+    ///   wait only if it shows that it has not applied it yet
     ConfigProgress(ClusterAccess access, MemberStatus member, boolean needsConfirmation) {
         this.access = access;
         this.member = member;

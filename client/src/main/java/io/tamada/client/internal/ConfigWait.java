@@ -48,7 +48,9 @@ public final class ConfigWait {
                             group,
                             group.members().stream()
                                     .filter(chosen)
-                                    .map(m -> new ConfigProgress(access, m, needsConfirmation.test(m)))
+                                    .map(m ->
+                                            new ConfigProgress(
+                                                    access, m, needsConfirmation.test(m)))
                                     .toList()));
         }
         Duration loopWait =

@@ -43,7 +43,8 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     private static final Set<String> STATUS_PATHS = Set.of("patroni", "health", "live");
 
     /// The endpoints that act on the whole cluster, and that any member can serve.
-    private static final Set<String> CLUSTER_WIDE_PATHS = Set.of("config", "switchover", "failover");
+    private static final Set<String> CLUSTER_WIDE_PATHS =
+            Set.of("config", "switchover", "failover");
 
     private final RestAccess access;
     private final @Nullable LocalMember local;
@@ -389,7 +390,9 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             case ConnectException _ -> new RestReply.Unreachable(where + ": connection refused");
             case SSLException e ->
                     new RestReply.Unreachable(
-                            (TlsFailures.isUntrustedCertificate(e) ? HealthFacts.UNTRUSTED_PREFIX : "")
+                            (TlsFailures.isUntrustedCertificate(e)
+                                            ? HealthFacts.UNTRUSTED_PREFIX
+                                            : "")
                                     + "%s: TLS failed (%s); see ctl.cacert, ctl.certfile and %s"
                                             .formatted(where, firstLine(e), names.insecure()));
             case IOException e -> new RestReply.NoResponse("%s: %s".formatted(where, firstLine(e)));

@@ -86,7 +86,8 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         }
         // Ask the leader itself, because the keys of a failed host remain until they expire.
         if (!access.facts(leader).hasResponded()) {
-            throw new InvalidRequest(Reason.UNREACHABLE, alreadyLeaderMessage() + ", but is unreachable");
+            throw new InvalidRequest(
+                    Reason.UNREACHABLE, alreadyLeaderMessage() + ", but is unreachable");
         }
         return true;
     }
@@ -136,7 +137,8 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                     Duration.ZERO);
         }
         FailoverRequest now =
-                toFailoverRequest(new SwitchoverRequest(request.candidate(), null, request.maxGap()));
+                toFailoverRequest(
+                        new SwitchoverRequest(request.candidate(), null, request.maxGap()));
         return SwitchoverDryRun.of(access.survey(view, _ -> true), now, access.dcs().readLatency());
     }
 
@@ -263,7 +265,9 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
 
     private Duration timeout() {
         Duration loopWait = view.settings().timings().loopWait();
-        return (loopWait.compareTo(LOOP_WAIT_MIN) > 0 ? loopWait : LOOP_WAIT_MIN).multipliedBy(2).plus(SLACK);
+        return (loopWait.compareTo(LOOP_WAIT_MIN) > 0 ? loopWait : LOOP_WAIT_MIN)
+                .multipliedBy(2)
+                .plus(SLACK);
     }
 
     /// Returns why the request was abandoned; empty if that is unknown. The response contains no

@@ -105,7 +105,9 @@ public record MemberOperations(ClusterAccess access) {
         while (!left.isEmpty()) {
             RestartOrder entry = left.removeFirst();
             MemberStatus member = entry.member();
-            if (member.isPrimary() && member.isRestartPending() && restartedWithChanges.equals(Set.of(false))) {
+            if (member.isPrimary()
+                    && member.isRestartPending()
+                    && restartedWithChanges.equals(Set.of(false))) {
                 String skipped =
                         "No standby has restarted with the pending changes. Not restarted: "
                                 + member.name();

@@ -77,7 +77,8 @@ public final class Reinitialization {
 
     private boolean haveEnded() {
         List<CloneProgress> asked = List.copyOf(runningClones);
-        List<CloneProgress.ClonePoll> answers = MemberFacts.concurrently(asked, CloneProgress::poll);
+        List<CloneProgress.ClonePoll> answers =
+                MemberFacts.concurrently(asked, CloneProgress::poll);
         for (int i = 0; i < asked.size(); i++) {
             OperationResult end = asked.get(i).update(answers.get(i));
             if (end != null) {

@@ -40,7 +40,10 @@ public record ChaosEvidence(List<List<ChaosWriter.Row>> written) {
 
     /// The acknowledged rows that no longer exist.
     public List<ChaosWriter.Row> lost(Set<Long> storedIds) {
-        return written.stream().flatMap(List::stream).filter(r -> !storedIds.contains(r.id())).toList();
+        return written.stream()
+                .flatMap(List::stream)
+                .filter(r -> !storedIds.contains(r.id()))
+                .toList();
     }
 
     /// Returns the total time in which two servers provably accepted writes at once.

@@ -57,7 +57,8 @@ final class FailoverCommand extends CtlCommand {
     @Override
     protected Outcome execute() {
         LeaderChangeDialogue.checkTarget(candidate, site);
-        LeaderChangeDialogue transfer = LeaderChangeDialogue.begin(ctl, "failover", cluster, group, force);
+        LeaderChangeDialogue transfer =
+                LeaderChangeDialogue.begin(ctl, "failover", cluster, group, force);
         String to = transfer.candidate(candidate, site, !force);
         if (to == null) {
             throw new CtlError("Failover could be performed only to a specific candidate");

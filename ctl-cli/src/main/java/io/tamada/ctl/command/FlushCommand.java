@@ -116,7 +116,8 @@ final class FlushCommand extends CtlCommand {
             console().line("Failed: " + result.message());
             return result.outcome();
         }
-        // An empty message means that no member cancelled it, and the request was removed from the DCS
+        // An empty message means that no member cancelled it, and the request was removed from the
+        // DCS
         // directly.
         if (result.message().isEmpty()) {
             console()

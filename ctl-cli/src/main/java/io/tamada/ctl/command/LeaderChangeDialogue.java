@@ -65,7 +65,10 @@ record LeaderChangeDialogue(Ctl ctl, String action, ClusterClient cluster, Clust
         String answer =
                 given != null
                         ? given
-                        : mayAsk ? ctl.dialogue().ask("Candidate " + shown, defaultCandidate(offered)) : "";
+                        : mayAsk
+                                ? ctl.dialogue()
+                                        .ask("Candidate " + shown, defaultCandidate(offered))
+                                : "";
         if (site != null && !answer.isEmpty() && !offered.contains(answer)) {
             throw new CtlError(
                     "Member %s does not exist in site %s of cluster %s or is tagged as nofailover"

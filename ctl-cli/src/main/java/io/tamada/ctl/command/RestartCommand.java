@@ -200,7 +200,9 @@ final class RestartCommand extends CtlCommand {
         }
         ClusterClient target = ctl.openGroup(cluster, group, ctl::timestamp);
         Duration limit =
-                timeout == null ? RollingRestartOptions.NEEDED.timeout() : TimeText.parseDuration(timeout);
+                timeout == null
+                        ? RollingRestartOptions.NEEDED.timeout()
+                        : TimeText.parseDuration(timeout);
 
         ctl.showMembers(target, List.of(target.snapshot()));
         Operation<List<RestartStep>> restart =

@@ -70,7 +70,9 @@ final class WatchCommand extends CtlCommand {
         List<String> changeLines;
         try {
             ClusterSnapshot view = target.snapshot();
-            changeLines = screen.addSample(ctl.host().time().wall(), view, target.reports(view.members()));
+            changeLines =
+                    screen.addSample(
+                            ctl.host().time().wall(), view, target.reports(view.members()));
         } catch (ClientException e) {
             changeLines = screen.recordOutage(ctl.host().time().wall(), CtlError.text(e));
         }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.kiwiproject.consul.Consul;
 import org.kiwiproject.consul.ConsulException;
 
-/// One execution of a [ConsulCall]. It records what consul-client does not report: how often the request
-/// was sent, and the status and text of the response.
+/// One execution of a [ConsulCall]. It records what consul-client does not report: how often the
+/// request was sent, and the status and text of the response.
 ///
 /// Only [#cancel] is called from another thread.
 final class CallAttempt<T> {
@@ -131,7 +131,8 @@ final class CallAttempt<T> {
         }
     }
 
-    /// A request body that counts how often the request is sent. OkHttp writes the body once for each transmission, and never resends a one-shot body.
+    /// A request body that counts how often the request is sent. OkHttp writes the body once for
+    /// each transmission, and never resends a one-shot body.
     private final class CountedBody extends RequestBody {
 
         private final RequestBody body;

@@ -25,7 +25,8 @@ import org.kiwiproject.consul.option.TransactionOptions;
 
 /// The calls of consul-client that this backend uses, each bounded by a deadline.
 ///
-/// Reads and renewals are retried until the deadline. Any other call is retried here only if it certainly had no effect.
+/// Reads and renewals are retried until the deadline. Any other call is retried here only if it
+/// certainly had no effect.
 final class ConsulAgent implements AutoCloseable {
 
     private final Optional<String> datacenter;
@@ -65,7 +66,8 @@ final class ConsulAgent implements AutoCloseable {
             throws InterruptedException {
         QueryOptions options = query().consistencyMode(mode).build();
         return idempotent(
-                ConsulCall.listing(prefix, consul -> consul.keyValueClient().getValues(prefix, options)),
+                ConsulCall.listing(
+                        prefix, consul -> consul.keyValueClient().getValues(prefix, options)),
                 by);
     }
 
@@ -73,7 +75,8 @@ final class ConsulAgent implements AutoCloseable {
     ConsulReply<List<String>> keys(String prefix, ConsistencyMode mode, Deadline by)
             throws InterruptedException {
         QueryOptions options = query().consistencyMode(mode).build();
-        return idempotent(ConsulCall.of(consul -> consul.keyValueClient().getKeys(prefix, options)), by);
+        return idempotent(
+                ConsulCall.of(consul -> consul.keyValueClient().getKeys(prefix, options)), by);
     }
 
     /// Makes one blocking query, which returns after a change beyond `index` or after `wait`.
@@ -94,7 +97,8 @@ final class ConsulAgent implements AutoCloseable {
         return ImmutableQueryOptions.builder().datacenter(datacenter);
     }
 
-    ConsulReply<TxResponse> commit(Transaction transaction, Deadline by) throws InterruptedException {
+    ConsulReply<TxResponse> commit(Transaction transaction, Deadline by)
+            throws InterruptedException {
         TransactionOptions options =
                 ImmutableTransactionOptions.builder().datacenter(datacenter).build();
         Operation[] operations = transaction.operations().toArray(Operation[]::new);
@@ -119,14 +123,17 @@ final class ConsulAgent implements AutoCloseable {
         return write(call.withBody(body -> body.withArrayProperty("Checks")), by);
     }
 
-    ConsulReply<Optional<SessionInfo>> renewSession(String id, Deadline by) throws InterruptedException {
+    ConsulReply<Optional<SessionInfo>> renewSession(String id, Deadline by)
+            throws InterruptedException {
         return idempotent(
-                ConsulCall.of(consul -> consul.sessionClient().renewSession(datacenter.orElse(null), id)),
+                ConsulCall.of(
+                        consul -> consul.sessionClient().renewSession(datacenter.orElse(null), id)),
                 by);
     }
 
     /// Looks up a session with a consistent read.
-    ConsulReply<Optional<SessionInfo>> readSession(String id, Deadline by) throws InterruptedException {
+    ConsulReply<Optional<SessionInfo>> readSession(String id, Deadline by)
+            throws InterruptedException {
         ConsulCall<Optional<SessionInfo>> call =
                 ConsulCall.of(consul ->
                         consul.sessionClient().getSessionInfo(id, datacenter.orElse(null)));
@@ -137,7 +144,8 @@ final class ConsulAgent implements AutoCloseable {
 
     /// Registers a service with the local Consul agent.
     ///
-    /// @param tlsServerName the server name for the service's health check. It is passed separately because consul-client's model has no such field
+    /// @param tlsServerName the server name for the service's health check. It is passed separately
+    ///   because consul-client's model has no such field
     ConsulReply<String> register(Registration service, @Nullable String tlsServerName, Deadline by)
             throws InterruptedException {
         ConsulCall<String> call =
@@ -181,7 +189,8 @@ final class ConsulAgent implements AutoCloseable {
 
     // ---- retries
 
-    private <T> ConsulReply<T> idempotent(ConsulCall<T> call, Deadline by) throws InterruptedException {
+    private <T> ConsulReply<T> idempotent(ConsulCall<T> call, Deadline by)
+            throws InterruptedException {
         return transport.send(call, RetryPolicy.HARMLESS, by);
     }
 

@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
 import org.kiwiproject.consul.Consul;
 import org.kiwiproject.consul.util.Jackson;
 
-/// A call of consul-client that makes one request, together with the options that the library's API cannot express.
+/// A call of consul-client that makes one request, together with the options that the library's API
+/// cannot express.
 ///
 /// @param mayResend whether the HTTP client may send the request again when its connection breaks
 /// @param queryFlag a query parameter to add
 /// @param bodyEdit changes the JSON body
-/// @param listedPrefix the key prefix, if the call lists keys. The keys of other applications are then removed from the response
+/// @param listedPrefix the key prefix, if the call lists keys. The keys of other applications are
+///   then removed from the response
 record ConsulCall<T>(
         Function<Consul, T> invocation,
         boolean mayResend,

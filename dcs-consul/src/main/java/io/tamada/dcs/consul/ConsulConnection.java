@@ -14,7 +14,8 @@ import org.kiwiproject.consul.option.ConsistencyMode;
 record ConsulConnection(ConsulAgent agent, ConsulSettings settings, Context context)
         implements DcsConnection {
 
-    /// The name of a key that only an ACL rule for the whole namespace covers. Reading it tests the token's access.
+    /// The name of a key that only an ACL rule for the whole namespace covers. Reading it tests the
+    /// token's access.
     private static final String ANY_CLUSTER = "tamada-any-cluster";
 
     @Override
@@ -32,7 +33,8 @@ record ConsulConnection(ConsulAgent agent, ConsulSettings settings, Context cont
                 context.timings().ttl());
     }
 
-    /// Lists the clusters of the namespace. Consul omits keys that the token cannot read from a list, so a request for a single key first checks that the token may read the namespace.
+    /// Lists the clusters of the namespace. Consul omits keys that the token cannot read from a
+    /// list, so a request for a single key first checks that the token may read the namespace.
     @Override
     public Listing clusters(Deadline by) throws InterruptedException {
         String prefix = KeyPaths.prefixOf(context.namespace()).substring(1);

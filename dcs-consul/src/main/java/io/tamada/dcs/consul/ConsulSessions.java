@@ -29,7 +29,8 @@ final class ConsulSessions {
     private static final System.Logger LOG = System.getLogger(ConsulSessions.class.getName());
     private static final int FACTOR = 2;
 
-    /// Extracts the minimum TTL from an error such as `must be between [10s=10000000000, 24h0m0s=86400000000000]`.
+    /// Extracts the minimum TTL from an error such as `must be between [10s=10000000000,
+    /// 24h0m0s=86400000000000]`.
     private static final Pattern LIMITS =
             Pattern.compile("Invalid Session TTL.*between \\[([0-9a-zµ.]+)");
 
@@ -71,7 +72,8 @@ final class ConsulSessions {
         return result;
     }
 
-    private SessionResult openWithSessionTtl(Duration half, Deadline by) throws InterruptedException {
+    private SessionResult openWithSessionTtl(Duration half, Deadline by)
+            throws InterruptedException {
         ImmutableSession session =
                 ImmutableSession.builder()
                         .name(name)
@@ -83,7 +85,8 @@ final class ConsulSessions {
         URI address = agent.address();
         SessionResult result =
                 switch (agent.createSession(session, by)) {
-                    case ConsulReply.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
+                    case ConsulReply.NoResponse(String problem, _) ->
+                            new SessionResult.Unknown(problem);
                     case ConsulReply.Answered<String> answered -> granted(answered, half);
                 };
         if (result instanceof SessionResult.Granted(Session opened)) {
@@ -92,7 +95,9 @@ final class ConsulSessions {
         return result;
     }
 
-    /// Whether the session was opened through a Consul agent other than the one now in use. A session belongs to the node of the agent that created it, and ends as soon as that node leaves, whichever agent renews it.
+    /// Whether the session was opened through a Consul agent other than the one now in use. A
+    /// session belongs to the node of the agent that created it, and ends as soon as that node
+    /// leaves, whichever agent renews it.
     boolean isOutdated(Session session) {
         Origin origin = latest;
         return origin != null
@@ -138,7 +143,12 @@ final class ConsulSessions {
 
     /// Renews a session that a leader lease depends on.
     ///
-    /// A Consul leader renews sessions without asking the other servers, even after they have replaced it. A consistent read therefore comes first. It proves that the server was still the leader during this call, so any new leader starts the session's timer after the call began. A read after the renewal would not prove this, because the new leader could answer it. This assumes that the local agent does not switch from the new leader back to the former one between the two requests.
+    /// A Consul leader renews sessions without asking the other servers, even after they have
+    /// replaced it. A consistent read therefore comes first. It proves that the server was still
+    /// the leader during this call, so any new leader starts the session's timer after the call
+    /// began. A read after the renewal would not prove this, because the new leader could answer
+    /// it. This assumes that the local agent does not switch from the new leader back to the former
+    /// one between the two requests.
     SessionResult renew(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
         return switch (agent.readSession(session.id(), by)) {
@@ -158,15 +168,19 @@ final class ConsulSessions {
     SessionResult keep(Session session, Deadline by) throws InterruptedException {
         return switch (agent.renewSession(session.id(), by)) {
             case ConsulReply.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
-            case ConsulReply.Answered<Optional<SessionInfo>> answered when answered.status() == 404 ->
+            case ConsulReply.Answered<Optional<SessionInfo>> answered
+                    when answered.status() == 404 ->
                     confirmLost(session, by);
             case ConsulReply.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
                     new SessionResult.Unknown(answered.problem());
-            case ConsulReply.Answered<Optional<SessionInfo>> _ -> new SessionResult.Granted(session);
+            case ConsulReply.Answered<Optional<SessionInfo>> _ ->
+                    new SessionResult.Granted(session);
         };
     }
 
-    /// Checks whether a session that Consul reported as missing is really gone. A restarted server reports sessions as missing until it has replayed its log, and only a consistent read waits for that.
+    /// Checks whether a session that Consul reported as missing is really gone. A restarted server
+    /// reports sessions as missing until it has replayed its log, and only a consistent read waits
+    /// for that.
     private SessionResult confirmLost(Session session, Deadline by) throws InterruptedException {
         return switch (agent.readSession(session.id(), by)) {
             case ConsulReply.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);

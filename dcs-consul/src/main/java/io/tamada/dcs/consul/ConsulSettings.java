@@ -102,21 +102,29 @@ record ConsulSettings(
                         hostAndPort,
                         section.port("port", PORT));
             } catch (URISyntaxException _) {
-                throw section.invalidSetting("host", "'" + given + "' is not a valid host or host:port");
+                throw section.invalidSetting(
+                        "host", "'" + given + "' is not a valid host or host:port");
             }
         }
 
         private URI address(
-                String key, @Nullable String scheme, @Nullable UrlHost hostAndPort, int defaultPort) {
+                String key,
+                @Nullable String scheme,
+                @Nullable UrlHost hostAndPort,
+                int defaultPort) {
             if (scheme == null || !scheme.matches("(?i)https?")) {
-                throw section.invalidSetting(key.equals("url") ? key : "scheme", "must be http or https");
+                throw section.invalidSetting(
+                        key.equals("url") ? key : "scheme", "must be http or https");
             }
             if (hostAndPort == null || hostAndPort.port() > 65_535) {
                 throw section.invalidSetting(
                         key, "'" + section.text(key) + "' does not contain a valid host and port");
             }
             String lower = scheme.toLowerCase(Locale.ROOT);
-            String host = hostAndPort.host().indexOf(':') < 0 ? hostAndPort.host() : "[" + hostAndPort.host() + "]";
+            String host =
+                    hostAndPort.host().indexOf(':') < 0
+                            ? hostAndPort.host()
+                            : "[" + hostAndPort.host() + "]";
             int port = hostAndPort.port() < 0 ? defaultPort : hostAndPort.port();
             return URI.create(lower + "://" + host + ":" + port);
         }

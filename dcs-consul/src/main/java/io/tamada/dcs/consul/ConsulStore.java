@@ -95,7 +95,8 @@ final class ConsulStore implements KeyValueStore {
         }
         return switch (recordHealth(agent.readTree(keys.prefix(), readMode, by), by)) {
             case ConsulReply.NoResponse(String problem, _) -> new Range.Unknown(problem);
-            case ConsulReply.Answered<List<Value>> answered when answered.status() == 404 -> confirmEmpty(by);
+            case ConsulReply.Answered<List<Value>> answered when answered.status() == 404 ->
+                    confirmEmpty(by);
             case ConsulReply.Answered<List<Value>> answered -> {
                 List<Entry> entries = keys.entries(answered.status(), answered.value());
                 yield entries == null
@@ -112,7 +113,9 @@ final class ConsulStore implements KeyValueStore {
     private <T> ConsulReply<T> recordHealth(ConsulReply<T> read, Deadline by) {
         version.record(read instanceof ConsulReply.Answered, by.source());
         denial.record(
-                read instanceof ConsulReply.Answered<T> a && a.status() == 403 ? a.problem() : null);
+                read instanceof ConsulReply.Answered<T> a && a.status() == 403
+                        ? a.problem()
+                        : null);
         return read;
     }
 
@@ -163,7 +166,8 @@ final class ConsulStore implements KeyValueStore {
         };
     }
 
-    /// Writes a key that belongs to a session. Consul does not lock a key that another session holds, so such a key is deleted and recreated in one transaction.
+    /// Writes a key that belongs to a session. Consul does not lock a key that another session
+    /// holds, so such a key is deleted and recreated in one transaction.
     private WriteResult putWithSession(
             String key, String value, Precondition when, String session, Deadline by)
             throws InterruptedException {

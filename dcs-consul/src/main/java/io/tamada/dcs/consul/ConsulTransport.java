@@ -5,8 +5,8 @@ import io.tamada.dcs.call.AttemptOutcome;
 import io.tamada.dcs.call.AttemptOutcome.Kind;
 import io.tamada.dcs.call.ServerCalls;
 import io.tamada.dcs.call.ServerCalls.Permit;
-import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.call.ServerCalls.Result;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.call.ServerOrder;
 import io.tamada.dcs.internal.HostAddresses;
 import io.tamada.ha.port.PlatformThreads;
@@ -52,13 +52,15 @@ final class ConsulTransport implements AutoCloseable {
 
     private record Server(URI url, InetAddress address) implements Dns {
 
-        /// Resolves the host to this server's address. The record is itself the resolver, because OkHttp shares connections only between clients with equal resolvers.
+        /// Resolves the host to this server's address. The record is itself the resolver, because
+        /// OkHttp shares connections only between clients with equal resolvers.
         @Override
         public List<InetAddress> lookup(String host) {
             return List.of(address);
         }
 
-        /// Returns the URL for requests. A host name with an underscore is replaced by the IP address, because TLS does not accept it. [URI] reports no host for such a name.
+        /// Returns the URL for requests. A host name with an underscore is replaced by the IP
+        /// address, because TLS does not accept it. [URI] reports no host for such a name.
         HttpUrl httpUrl() {
             HttpUrl named = HttpUrl.get(url.toString());
             return url.getHost() != null
@@ -156,8 +158,10 @@ final class ConsulTransport implements AutoCloseable {
         address = changed;
     }
 
-    /// Sends a call to the servers in turn. Returns the first usable response, or the failure if there is none by the deadline.
-    <T> ConsulReply<T> send(ConsulCall<T> call, RetryPolicy repeat, Deadline by) throws InterruptedException {
+    /// Sends a call to the servers in turn. Returns the first usable response, or the failure if
+    /// there is none by the deadline.
+    <T> ConsulReply<T> send(ConsulCall<T> call, RetryPolicy repeat, Deadline by)
+            throws InterruptedException {
         Result<ConsulReply.Answered<T>> result =
                 calls.call(repeat, by, (server, permit) -> attempt(server, permit, call, by));
         ConsulReply.Answered<T> response = result.response();
@@ -167,7 +171,8 @@ final class ConsulTransport implements AutoCloseable {
     }
 
     private <T> AttemptOutcome<ConsulReply.Answered<T>> attempt(
-            Server server, Permit permit, ConsulCall<T> call, Deadline by) throws InterruptedException {
+            Server server, Permit permit, ConsulCall<T> call, Deadline by)
+            throws InterruptedException {
         if (!permit.take()) {
             return AttemptOutcome.noResponse(Kind.REJECTED, "not sent");
         }
@@ -176,7 +181,8 @@ final class ConsulTransport implements AutoCloseable {
                     AttemptOutcome.noResponse(Kind.TIMED_OUT, server + ": " + problem);
             case ConsulReply.NoResponse(String problem, boolean sent) ->
                     AttemptOutcome.noResponse(sent ? Kind.FAILED : Kind.REJECTED, problem);
-            case ConsulReply.Answered<T> response when response.isAgentNotReady() && !response.resent() ->
+            case ConsulReply.Answered<T> response
+                    when response.isAgentNotReady() && !response.resent() ->
                     AttemptOutcome.error(Kind.REJECTED, response, response.problem());
             case ConsulReply.Answered<T> response when response.isServerError() ->
                     AttemptOutcome.error(Kind.FAILED, response, response.problem());
@@ -192,23 +198,28 @@ final class ConsulTransport implements AutoCloseable {
         }
         OkHttpClient used = client();
         ConsulReply<T> answer = exchange(used, all.getFirst(), call, by);
-        if (answer instanceof ConsulReply.NoResponse(String problem, _) && problem.equals(TIMEOUT_MESSAGE)) {
+        if (answer instanceof ConsulReply.NoResponse(String problem, _)
+                && problem.equals(TIMEOUT_MESSAGE)) {
             replaceConnectionPool(used);
         }
         return answer;
     }
 
-    private <T> ConsulReply<T> exchange(OkHttpClient used, Server server, ConsulCall<T> call, Deadline by)
+    private <T> ConsulReply<T> exchange(
+            OkHttpClient used, Server server, ConsulCall<T> call, Deadline by)
             throws InterruptedException {
         if (closed) {
             return new ConsulReply.NoResponse<>("the DCS client is closed", false);
         }
         Duration timeout = by.remaining();
         if (!timeout.isPositive()) {
-            return new ConsulReply.NoResponse<>("deadline expired before the request was sent", false);
+            return new ConsulReply.NoResponse<>(
+                    "deadline expired before the request was sent", false);
         }
-        ConsulReply<T> answer = await(used, new CallAttempt<>(call, server.toString()), server, timeout);
-        if (answer instanceof ConsulReply.NoResponse(String problem, _) && !problem.equals(TIMEOUT_MESSAGE)) {
+        ConsulReply<T> answer =
+                await(used, new CallAttempt<>(call, server.toString()), server, timeout);
+        if (answer instanceof ConsulReply.NoResponse(String problem, _)
+                && !problem.equals(TIMEOUT_MESSAGE)) {
             used.connectionPool().evictAll();
         }
         return answer;
@@ -251,7 +262,8 @@ final class ConsulTransport implements AutoCloseable {
         return client;
     }
 
-    /// Gives later requests a new connection pool. Closing the idle connections is not enough: over HTTP/2, the watch keeps a dead connection in use.
+    /// Gives later requests a new connection pool. Closing the idle connections is not enough: over
+    /// HTTP/2, the watch keeps a dead connection in use.
     private synchronized void replaceConnectionPool(OkHttpClient used) {
         if (client.equals(used) && !closed) {
             client = used.newBuilder().connectionPool(new ConnectionPool()).build();
@@ -267,7 +279,8 @@ final class ConsulTransport implements AutoCloseable {
         client.connectionPool().evictAll();
     }
 
-    /// Chooses the server and sends the request. It extends the failover interceptor because consul-client accepts no other kind.
+    /// Chooses the server and sends the request. It extends the failover interceptor because
+    /// consul-client accepts no other kind.
     private final class Routing extends ConsulFailoverInterceptor {
 
         Routing() {

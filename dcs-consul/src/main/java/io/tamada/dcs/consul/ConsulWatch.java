@@ -88,7 +88,8 @@ final class ConsulWatch implements AutoCloseable {
     /// @param index the index for the next query
     /// @param atNanos when the response arrived; the keys were current at that time
     /// @param unnumbered the number of writes with an unknown index when the query started
-    private record QueryResponse(long index, List<Entry> entries, long atNanos, long writesWithoutIndexAtStart) {
+    private record QueryResponse(
+            long index, List<Entry> entries, long atNanos, long writesWithoutIndexAtStart) {
         Map<String, Revision> revisions() {
             return entries.stream().collect(Collectors.toMap(Entry::key, Entry::revision));
         }
@@ -149,7 +150,8 @@ final class ConsulWatch implements AutoCloseable {
     /// Waits for a change or the timeout and returns the keys, or null if the query fails.
     private @Nullable QueryResponse next(QueryResponse seen) throws InterruptedException {
         long changes = writesWithoutIndex.get();
-        if (!(agent.awaitTree(keys.prefix(), seen.index(), WAIT, Deadline.after(time, QUERY_TIMEOUT))
+        if (!(agent.awaitTree(
+                        keys.prefix(), seen.index(), WAIT, Deadline.after(time, QUERY_TIMEOUT))
                 instanceof ConsulReply.Answered<ConsulResponse<List<Value>>> answered)) {
             return null;
         }

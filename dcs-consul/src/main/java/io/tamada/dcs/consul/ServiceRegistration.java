@@ -58,7 +58,8 @@ final class ServiceRegistration implements AutoCloseable {
     private volatile boolean closed;
     private @Nullable Thread workerThread;
 
-    /// The last registration that Consul accepted from this process. Its tags are not read back, because other tools may override them. Only the background thread uses this field.
+    /// The last registration that Consul accepted from this process. Its tags are not read back,
+    /// because other tools may override them. Only the background thread uses this field.
     private @Nullable DesiredService accepted;
 
     ServiceRegistration(
@@ -92,7 +93,8 @@ final class ServiceRegistration implements AutoCloseable {
     synchronized void reload(ConsulSettings.Service settings, @Nullable String changedToken) {
         template = template.with(settings);
         token = changedToken;
-        // Until the member has published a status, leave the service alone: the registration of the previous process may still be correct.
+        // Until the member has published a status, leave the service alone: the registration of the
+        // previous process may still be correct.
         if (status != null) {
             update();
         }
@@ -168,7 +170,8 @@ final class ServiceRegistration implements AutoCloseable {
 
     private boolean isListed(@Nullable ServiceEntry entry)
             throws IOException, InterruptedException {
-        ConsulReply<Map<String, Service>> answer = agent.services(Deadline.after(time, REQUEST_MAX));
+        ConsulReply<Map<String, Service>> answer =
+                agent.services(Deadline.after(time, REQUEST_MAX));
         if (!(answer instanceof ConsulReply.Answered(_, _, Map<String, Service> services, _))
                 || services == null) {
             throw new IOException(error(answer));
@@ -181,10 +184,12 @@ final class ServiceRegistration implements AutoCloseable {
                         && found.getPort() == entry.port();
     }
 
-    private @Nullable String applyRegistration(@Nullable DesiredService goal) throws InterruptedException {
+    private @Nullable String applyRegistration(@Nullable DesiredService goal)
+            throws InterruptedException {
         Deadline by = Deadline.after(time, REQUEST_MAX);
         if (goal == null) {
-            // Consul returns an error for an unknown service, so only the list of services shows whether the service is gone.
+            // Consul returns an error for an unknown service, so only the list of services shows
+            // whether the service is gone.
             accepted = null;
             return error(agent.deregister(id, by));
         }
@@ -205,7 +210,8 @@ final class ServiceRegistration implements AutoCloseable {
         };
     }
 
-    /// Stops the background thread. Waits briefly for it to apply the last change, which is usually the deregistration.
+    /// Stops the background thread. Waits briefly for it to apply the last change, which is usually
+    /// the deregistration.
     @Override
     public void close() {
         closed = true;

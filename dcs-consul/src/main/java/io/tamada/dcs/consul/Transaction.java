@@ -24,7 +24,8 @@ final class Transaction {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /// The upper bound of the random number. Up to this value it stays exact in clients that read JSON numbers as doubles.
+    /// The upper bound of the random number. Up to this value it stays exact in clients that read
+    /// JSON numbers as doubles.
     private static final long WRITE_ID_MAX = 1L << 53;
 
     private final String path;
@@ -91,7 +92,8 @@ final class Transaction {
         return this;
     }
 
-    /// Whether the transaction can safely be sent twice. Otherwise the second copy could overwrite, delete or restore what another member has changed since the first.
+    /// Whether the transaction can safely be sent twice. Otherwise the second copy could overwrite,
+    /// delete or restore what another member has changed since the first.
     boolean isRepeatable() {
         return repeatable;
     }

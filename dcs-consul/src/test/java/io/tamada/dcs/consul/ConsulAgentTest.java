@@ -50,7 +50,8 @@ class ConsulAgentTest {
                 ConsulAgent agent = server.client()) {
             assertThat(agent.services(Deadline.after(Stores.TIME, Duration.ofSeconds(10))))
                     .isInstanceOfSatisfying(
-                            ConsulReply.Answered.class, answer -> assertThat(answer.isOk()).isTrue());
+                            ConsulReply.Answered.class,
+                            answer -> assertThat(answer.isOk()).isTrue());
         }
     }
 
@@ -65,7 +66,8 @@ class ConsulAgentTest {
                 ConsulAgent agent = server.client()) {
             assertThat(agent.services(soon()))
                     .isInstanceOfSatisfying(
-                            ConsulReply.Answered.class, answer -> assertThat(answer.isOk()).isTrue());
+                            ConsulReply.Answered.class,
+                            answer -> assertThat(answer.isOk()).isTrue());
         }
     }
 

@@ -18,7 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Network and server failures with Consul. The client knows one agent, which forwards its requests.
+/// Network and server failures with Consul. The client knows one agent, which forwards its
+/// requests.
 @Tag("integration")
 class ConsulFaultsTest extends DcsFaultsContract {
 

@@ -28,7 +28,8 @@ class ConsulForeignKeysTest {
     }
 
     @Test
-    void the_cluster_is_read_without_the_keys_of_other_clients(@TempDir Path folder) throws Exception {
+    void the_cluster_is_read_without_the_keys_of_other_clients(@TempDir Path folder)
+            throws Exception {
         KeyPaths paths = KeyPaths.of("/service", "demo", null);
         try (ConsulServer consul = ConsulServer.single(folder).start().serving();
                 ConsulStore store = Stores.open(Stores.section(consul.port()), paths, null)) {

@@ -57,7 +57,8 @@ class ConsulReloadTest {
     }
 
     @Test
-    void the_lease_outlasts_the_agent_that_a_reload_has_replaced(@TempDir Path folder) throws Exception {
+    void the_lease_outlasts_the_agent_that_a_reload_has_replaced(@TempDir Path folder)
+            throws Exception {
         List<ConsulServer> servers = ConsulServer.three(folder);
         try {
             servers.forEach(ConsulServer::start);

@@ -37,8 +37,7 @@ class ConsulSessionsTest {
     }
 
     @Test
-    void a_session_is_not_reported_lost_while_the_server_replays_its_log()
-            throws Exception {
+    void a_session_is_not_reported_lost_while_the_server_replays_its_log() throws Exception {
         assertThat(renewed(KNOWN))
                 .isEqualTo(new SessionResult.Unknown("Consul has not loaded the session yet"));
         assertThat(renewed("[]")).isInstanceOf(SessionResult.Lost.class);

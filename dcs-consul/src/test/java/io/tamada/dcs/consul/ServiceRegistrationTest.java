@@ -38,8 +38,7 @@ class ServiceRegistrationTest {
 
     @Test
     @Tag("slow")
-    void a_failed_or_lost_registration_is_repeated_without_a_status_change()
-            throws Exception {
+    void a_failed_or_lost_registration_is_repeated_without_a_status_change() throws Exception {
         ServiceEntry.Template template =
                 new ServiceEntry.Template(
                         "demo",

@@ -42,7 +42,9 @@ final class Channels implements AutoCloseable {
     private static final int KEEPALIVE_TIMEOUT_SECONDS = 3;
     private static final int SHUTDOWN_TIMEOUT_MILLIS = 200;
 
-    /// The one network thread for all connections. gRPC's shared thread is not used: it lives for a second after its last use, and an exiting JVM waits for threads that are blocked on the network.
+    /// The one network thread for all connections. gRPC's shared thread is not used: it lives for a
+    /// second after its last use, and an exiting JVM waits for threads that are blocked on the
+    /// network.
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(
                     1, PlatformThreads.factory("etcd"), NioIoHandler.newFactory());
@@ -50,7 +52,8 @@ final class Channels implements AutoCloseable {
     /// The size limit of a response, which needs several times its size on the heap.
     private static final int MESSAGE_BYTES_MAX = 4_000_000;
 
-    /// Allocates buffers without a pool. gRPC's pool retains 4 MB, and a few messages per minute do not need one.
+    /// Allocates buffers without a pool. gRPC's pool retains 4 MB, and a few messages per minute do
+    /// not need one.
     private static final ByteBufAllocator BUFFERS = new UnpooledByteBufAllocator(false);
 
     private static final ApplicationProtocolConfig HTTP2 =
@@ -64,7 +67,8 @@ final class Channels implements AutoCloseable {
     private final @Nullable PemTls tls;
     private final Map<Endpoint, ManagedChannel> open = new HashMap<>();
 
-    /// The channels in use. A channel appears once for each call of [#hold] that has not been released.
+    /// The channels in use. A channel appears once for each call of [#hold] that has not been
+    /// released.
     private final List<ManagedChannel> held = new ArrayList<>();
 
     private @Nullable SslContext context;
@@ -89,7 +93,9 @@ final class Channels implements AutoCloseable {
         return open.computeIfAbsent(endpoint, this::connect);
     }
 
-    /// Closes the channels of servers that are no longer known, or all channels if TLS was switched on or off. Calls in progress may finish, because a server can drop out of the list only because DNS rotates its answers.
+    /// Closes the channels of servers that are no longer known, or all channels if TLS was switched
+    /// on or off. Calls in progress may finish, because a server can drop out of the list only
+    /// because DNS rotates its answers.
     private void prune() {
         boolean all = encrypted != servers.areEncrypted();
         encrypted = servers.areEncrypted();
@@ -104,7 +110,8 @@ final class Channels implements AutoCloseable {
                 });
     }
 
-    /// Creates a channel to the server's IP address, so that gRPC uses neither its own resolver nor the JVM's HTTP proxy.
+    /// Creates a channel to the server's IP address, so that gRPC uses neither its own resolver nor
+    /// the JVM's HTTP proxy.
     private ManagedChannel connect(Endpoint endpoint) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(withoutHostName(endpoint.socket()))
@@ -137,7 +144,8 @@ final class Channels implements AutoCloseable {
         return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
-    /// Returns the TLS context. The TLS files are not read before the first call, so that a member can start while they are being written.
+    /// Returns the TLS context. The TLS files are not read before the first call, so that a member
+    /// can start while they are being written.
     private SslContext context(PemTls files) {
         if (context == null) {
             try {
@@ -180,7 +188,8 @@ final class Channels implements AutoCloseable {
         }
     }
 
-    /// Keeps a channel open until [#releaseHold] is called, even if it is retired. One attempt can need several requests: the request, a login, and the request again.
+    /// Keeps a channel open until [#releaseHold] is called, even if it is retired. One attempt can
+    /// need several requests: the request, a login, and the request again.
     ///
     /// @return false if the channel is already closed
     synchronized boolean hold(ManagedChannel channel) {

@@ -11,9 +11,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses which etcd cluster to use if the servers belong to several. The client stays with the cluster that responded first, until most of the configured addresses report another cluster ID. It does not switch merely because that cluster is unreachable: the other members may still be using it.
+/// Chooses which etcd cluster to use if the servers belong to several. The client stays with the
+/// cluster that responded first, until most of the configured addresses report another cluster ID.
+/// It does not switch merely because that cluster is unreachable: the other members may still be
+/// using it.
 ///
-/// The cluster ID does not show which cluster has the current keys. It is a hash of the initial servers' URLs and the cluster token, so a restore may keep or change it. The members learn from each other which keys are current. This class is not thread-safe.
+/// The cluster ID does not show which cluster has the current keys. It is a hash of the initial
+/// servers' URLs and the cluster token, so a restore may keep or change it. The members learn from
+/// each other which keys are current. This class is not thread-safe.
 final class ClusterChoice {
 
     static final AlarmCode FOREIGN =
@@ -77,7 +82,9 @@ final class ClusterChoice {
         return null;
     }
 
-    /// Whether most servers report the given cluster ID. Each discovered server that still works counts for the current cluster. Otherwise a member with one configured address would leave a healthy cluster when that one server changes its ID.
+    /// Whether most servers report the given cluster ID. Each discovered server that still works
+    /// counts for the current cluster. Otherwise a member with one configured address would leave a
+    /// healthy cluster when that one server changes its ID.
     private boolean hasMajority(Endpoint server, long id, Addresses addresses) {
         List<Endpoint> configured = inFamilyOf(server, addresses.configured());
         long agreeing =
@@ -90,7 +97,9 @@ final class ClusterChoice {
         return 2 * agreeing > configured.size() + working;
     }
 
-    /// For each host name with both IPv4 and IPv6 addresses, keeps only the addresses in the given server's family. Such a name lists each server twice, and etcd may listen on only one of the two addresses.
+    /// For each host name with both IPv4 and IPv6 addresses, keeps only the addresses in the given
+    /// server's family. Such a name lists each server twice, and etcd may listen on only one of the
+    /// two addresses.
     private static List<Endpoint> inFamilyOf(Endpoint server, List<Endpoint> all) {
         List<Endpoint> same = all.stream().filter(other -> isV6(other) == isV6(server)).toList();
         List<Endpoint> names = same.stream().map(Endpoint::name).toList();

@@ -15,12 +15,14 @@ final class Discovery {
 
     static final Duration REFRESH_INTERVAL = Duration.ofMinutes(5);
 
-    /// The first delay after a failed request. It doubles with each failure, up to the refresh interval.
+    /// The first delay after a failed request. It doubles with each failure, up to the refresh
+    /// interval.
     static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// How long the first call waits for the member list. Until the list arrives, only one server may be known.
+    /// How long the first call waits for the member list. Until the list arrives, only one server
+    /// may be known.
     private static final Duration FIRST_WAIT = Duration.ofMillis(500);
 
     private final EtcdServers servers;

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The client address of an etcd server.
 ///
-/// @param address one IP address of the host; null before the lookup. Each address of a host is treated as a separate server
+/// @param address one IP address of the host; null before the lookup. Each address of a host is
+///   treated as a separate server
 record Endpoint(String host, int port, @Nullable InetAddress address) {
 
     static final int DEFAULT_PORT = 2379;
@@ -40,7 +41,8 @@ record Endpoint(String host, int port, @Nullable InetAddress address) {
         try {
             UrlHost hostPart = UrlHost.of(new URI(uri));
             if (hostPart != null && hostPart.port() != 0 && hostPart.port() <= 65_535) {
-                return new Endpoint(hostPart.host(), hostPart.port() < 0 ? defaultPort : hostPart.port());
+                return new Endpoint(
+                        hostPart.host(), hostPart.port() < 0 ? defaultPort : hostPart.port());
             }
         } catch (URISyntaxException e) {
             // Reported below.
@@ -73,12 +75,14 @@ record Endpoint(String host, int port, @Nullable InetAddress address) {
         return withPort(socket().getAddress().getHostAddress());
     }
 
-    /// Returns `host:port`, or `address:port` if the name contains an underscore, which neither gRPC nor the JDK's HTTP client accepts.
+    /// Returns `host:port`, or `address:port` if the name contains an underscore, which neither
+    /// gRPC nor the JDK's HTTP client accepts.
     String authority() {
         return host.contains("_") ? literal() : withPort(host);
     }
 
-    /// Whether the host is a DNS name that is valid in a certificate: not an IP address, and without an underscore.
+    /// Whether the host is a DNS name that is valid in a certificate: not an IP address, and
+    /// without an underscore.
     boolean hasDnsName() {
         return !host.matches(".*[_:].*|[0-9.]+");
     }

@@ -26,13 +26,15 @@ record Etcd2Connection(Etcd2Http http, Context context) implements DcsConnection
                 () -> {});
     }
 
-    /// Lists the clusters of the namespace. It reads one directory at a time, because a recursive read would return the values of all clusters.
+    /// Lists the clusters of the namespace. It reads one directory at a time, because a recursive
+    /// read would return the values of all clusters.
     @Override
     public Listing clusters(Deadline by) throws InterruptedException {
         List<ClusterId> found = new ArrayList<>();
         Queue<String> directories =
                 new ArrayDeque<>(List.of(KeyPaths.prefixOf(context.namespace())));
-        // Only the first read is a quorum read. It ensures that the server is up to date for the later ones.
+        // Only the first read is a quorum read. It ensures that the server is up to date for the
+        // later ones.
         Map<String, String> query = Map.of("quorum", "true");
         while (!directories.isEmpty()) {
             switch (http.read(Etcd2Http.keyUrlPath(directories.remove()), query, by)) {

@@ -8,8 +8,8 @@ import io.tamada.dcs.call.AttemptOutcome;
 import io.tamada.dcs.call.AttemptOutcome.Kind;
 import io.tamada.dcs.call.ServerCalls;
 import io.tamada.dcs.call.ServerCalls.Permit;
-import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.call.ServerCalls.Result;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.etcd.Etcd2Reply.Answered;
 import io.tamada.dcs.etcd.EtcdSettings.Login;
 import io.tamada.dcs.internal.JsonExcerpt;
@@ -63,7 +63,8 @@ final class Etcd2Http implements AutoCloseable {
         this.time = time;
         this.login = settings.login();
         PemTls tls = settings.tls();
-        this.httpClients = new Etcd2HttpClients(tls == null ? null : tls.renewingContext(), CONNECT_TIMEOUT);
+        this.httpClients =
+                new Etcd2HttpClients(tls == null ? null : tls.renewingContext(), CONNECT_TIMEOUT);
         this.calls = EtcdCalls.to(servers, settings, time, httpClients::reconnect);
     }
 
@@ -103,7 +104,8 @@ final class Etcd2Http implements AutoCloseable {
     /// of another copy, so the outcome is unknown.
     Etcd2Reply refresh(String path, Map<String, String> query, Deadline by)
             throws InterruptedException {
-        Result<Answered> result = call(new Call("PUT", path, query, null), RetryPolicy.HARMLESS, by);
+        Result<Answered> result =
+                call(new Call("PUT", path, query, null), RetryPolicy.HARMLESS, by);
         Answered response = result.response();
         return response != null && response.isRefusal() && result.copies() > 1
                 ? new Etcd2Reply.NoResponse("a repeated renewal was refused", true)
@@ -127,7 +129,8 @@ final class Etcd2Http implements AutoCloseable {
                 calls.call(repeat, by, (server, permit) -> send(server, permit, call, repeat, by));
         Answered answer = result.response();
         if (answer != null && result.problem().isEmpty()) {
-            discovery.recordResponse(answer.server(), within -> clientUrls(answer.server(), within), by);
+            discovery.recordResponse(
+                    answer.server(), within -> clientUrls(answer.server(), within), by);
         }
         return result;
     }
@@ -142,14 +145,18 @@ final class Etcd2Http implements AutoCloseable {
     private AttemptOutcome<Answered> send(
             Endpoint server, Permit permit, Call call, RetryPolicy repeat, Deadline by)
             throws InterruptedException {
-        // A write that may have been received cannot be retried elsewhere. This HTTP client cannot connect without sending, so a harmless request tests the server first. It also reveals the cluster ID.
+        // A write that may have been received cannot be retried elsewhere. This HTTP client cannot
+        // connect without sending, so a harmless request tests the server first. It also reveals
+        // the cluster ID.
         boolean mayBeLost =
                 repeat == RetryPolicy.NEVER
                         && !servers.order().isPreferred(server)
                         && servers.inOrder().size() > 1;
         if ((mayBeLost || servers.needsIdCheck(server))
-                && sendOnce(server, MEMBERS, by) instanceof Etcd2Reply.NoResponse(String problem, _)) {
-            return AttemptOutcome.noResponse(by.hasPassed() ? Kind.TIMED_OUT : Kind.REJECTED, problem);
+                && sendOnce(server, MEMBERS, by)
+                        instanceof Etcd2Reply.NoResponse(String problem, _)) {
+            return AttemptOutcome.noResponse(
+                    by.hasPassed() ? Kind.TIMED_OUT : Kind.REJECTED, problem);
         }
         if (!permit.take()) {
             return AttemptOutcome.noResponse(Kind.REJECTED, "not sent");
@@ -189,7 +196,8 @@ final class Etcd2Http implements AutoCloseable {
         }
     }
 
-    private Etcd2Reply sendOnce(Endpoint server, Call call, Deadline by) throws InterruptedException {
+    private Etcd2Reply sendOnce(Endpoint server, Call call, Deadline by)
+            throws InterruptedException {
         try {
             HttpLine line = httpClients.to(server);
             String prefix = call.listedPrefix();
@@ -203,7 +211,8 @@ final class Etcd2Http implements AutoCloseable {
         }
     }
 
-    /// Parses a directory listing as a stream, and keeps only the cluster's keys. The stream is read on a thread of the HTTP client, and fails when the request is cancelled.
+    /// Parses a directory listing as a stream, and keeps only the cluster's keys. The stream is
+    /// read on a thread of the HTTP client, and fails when the request is cancelled.
     private static BodySubscriber<String> listing(ResponseInfo head, String prefix) {
         if (head.statusCode() != 200) {
             return BodySubscribers.limiting(
@@ -221,7 +230,8 @@ final class Etcd2Http implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(Endpoint server, Call call) {
-        // Use the host name where possible: a reverse proxy may need the Host header, which this HTTP client takes only from the URL.
+        // Use the host name where possible: a reverse proxy may need the Host header, which this
+        // HTTP client takes only from the URL.
         String address =
                 (servers.areEncrypted() ? "https://" : "http://")
                         + (servers.isFoundByName(server) ? server.authority() : server.literal());
@@ -236,8 +246,10 @@ final class Etcd2Http implements AutoCloseable {
                         .header("Content-Type", "application/x-www-form-urlencoded");
         Login who = login;
         if (who != null) {
-            byte[] credentials = (who.user() + ":" + who.password()).getBytes(StandardCharsets.UTF_8);
-            request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
+            byte[] credentials =
+                    (who.user() + ":" + who.password()).getBytes(StandardCharsets.UTF_8);
+            request.header(
+                    "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
         }
         return request;
     }

@@ -12,7 +12,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps one HTTP client for each TLS server name. A request's URL may contain only the IP address, so the client supplies the name that the certificate must match.
+/// Keeps one HTTP client for each TLS server name. A request's URL may contain only the IP address,
+/// so the client supplies the name that the certificate must match.
 final class Etcd2HttpClients implements AutoCloseable {
     private static final int CLIENTS_MAX = 16;
 

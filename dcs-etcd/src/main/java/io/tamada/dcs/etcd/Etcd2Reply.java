@@ -98,8 +98,10 @@ sealed interface Etcd2Reply {
     /// A key or a directory.
     ///
     /// @param modified the index that changes with every write, including renewals
-    /// @param created the index that changes when the key is created or overwritten unconditionally, but not on a renewal or compare-and-swap
-    /// @param expires whether the key has a TTL. The field `ttl` does not show this, because etcd omits it between the expiry and the removal
+    /// @param created the index that changes when the key is created or overwritten
+    ///   unconditionally, but not on a renewal or compare-and-swap
+    /// @param expires whether the key has a TTL. The field `ttl` does not show this, because etcd
+    ///   omits it between the expiry and the removal
     record Node(
             String path,
             @Nullable String value,

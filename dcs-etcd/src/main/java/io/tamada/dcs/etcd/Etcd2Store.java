@@ -234,7 +234,8 @@ final class Etcd2Store implements DistributedConfigStore {
 
     /// Adds the precondition to the query parameters.
     ///
-    /// @return false for a revision that etcd cannot have issued; etcd would treat zero as no condition
+    /// @return false for a revision that etcd cannot have issued; etcd would treat zero as no
+    ///   condition
     private static boolean addPrecondition(Map<String, String> query, Precondition when) {
         switch (when) {
             case Precondition.Absent _ -> query.put("prevExist", "false");
@@ -302,7 +303,10 @@ final class Etcd2Store implements DistributedConfigStore {
                 }
                 yield request.mode() == LeaseRequest.Mode.TAKE
                                 || request.holder().value().equals(key.value())
-                        ? toLeaseResult(swapLeaderKey(key.modified(), request, by), request.holder(), wanted)
+                        ? toLeaseResult(
+                                swapLeaderKey(key.modified(), request, by),
+                                request.holder(),
+                                wanted)
                         : new LeaseResult.Refused("the leader key is held by " + key.value());
             }
         };
@@ -321,7 +325,8 @@ final class Etcd2Store implements DistributedConfigStore {
         return reply instanceof Answered answered && answered.isRefusal();
     }
 
-    /// Converts the reply to a write of the leader key into a result, and records the grant if there is one.
+    /// Converts the reply to a write of the leader key into a result, and records the grant if
+    /// there is one.
     ///
     /// @param wanted the requested TTL, which etcd grants unchanged
     private LeaseResult toLeaseResult(Etcd2Reply reply, MemberName holder, Duration wanted) {
@@ -360,17 +365,20 @@ final class Etcd2Store implements DistributedConfigStore {
             result = renewLeaderOnce(renewal, by);
         }
         if (result instanceof LeaseResult.Granted && published) {
-            // The result is ignored, because the next read of the cluster shows whether the member key still exists.
+            // The result is ignored, because the next read of the cluster shows whether the member
+            // key still exists.
             var _ = renew(KeyPaths.key(DcsKey.member(held.holder())), null, renewal.ttl(), by);
         }
         return result;
     }
 
-    private LeaseResult renewLeaderOnce(LeaseRenewal renewal, Deadline by) throws InterruptedException {
+    private LeaseResult renewLeaderOnce(LeaseRenewal renewal, Deadline by)
+            throws InterruptedException {
         LeaseGrant held = renewal.held();
         LeaseResult result =
                 toLeaseResult(
-                        changeLeaderKey(held, revision -> renew(LEADER, revision, renewal.ttl(), by), by),
+                        changeLeaderKey(
+                                held, revision -> renew(LEADER, revision, renewal.ttl(), by), by),
                         held.holder(),
                         renewal.ttl());
         if (result instanceof LeaseResult.Unknown) {
@@ -455,7 +463,8 @@ final class Etcd2Store implements DistributedConfigStore {
                     ? new WriteResult.Unknown(problem)
                     : new WriteResult.Applied(GONE);
         }
-        return switch (toWriteResult(renew(KeyPaths.key(DcsKey.member(member)), null, wanted, by))) {
+        return switch (toWriteResult(
+                renew(KeyPaths.key(DcsKey.member(member)), null, wanted, by))) {
             case WriteResult.Applied _ -> new WriteResult.Applied(GONE);
             case WriteResult.Unknown unknown -> unknown;
             case WriteResult.Refused _ -> {

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// one ended.
 final class Etcd2Watch implements AutoCloseable {
 
-    /// The timeout of one long poll. A connection that was lost without notice is replaced after this time.
+    /// The timeout of one long poll. A connection that was lost without notice is replaced after
+    /// this time.
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);

@@ -12,8 +12,8 @@ import io.tamada.dcs.call.AttemptOutcome;
 import io.tamada.dcs.call.AttemptOutcome.Kind;
 import io.tamada.dcs.call.ServerCalls;
 import io.tamada.dcs.call.ServerCalls.Permit;
-import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.call.ServerCalls.Result;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.internal.ServerVersion;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
@@ -89,8 +89,10 @@ final class Etcd3Client implements AutoCloseable {
         return Stream.concat(version.problems().stream(), servers.problems().stream()).toList();
     }
 
-    /// Asks the servers for their versions. It also checks their cluster IDs, so that a server of another etcd cluster is reported before a call needs it.
-    private List<String> inspectServers(EtcdVersions query, Deadline by) throws InterruptedException {
+    /// Asks the servers for their versions. It also checks their cluster IDs, so that a server of
+    /// another etcd cluster is reported before a call needs it.
+    private List<String> inspectServers(EtcdVersions query, Deadline by)
+            throws InterruptedException {
         List<String> versions = query.versions(by);
         for (Endpoint server : servers.unlisted()) {
             try {
@@ -103,7 +105,8 @@ final class Etcd3Client implements AutoCloseable {
         return versions;
     }
 
-    /// Returns why no request may be sent to a server, or null if it may be used. A server whose cluster is unknown is first asked for its cluster ID.
+    /// Returns why no request may be sent to a server, or null if it may be used. A server whose
+    /// cluster is unknown is first asked for its cluster ID.
     private @Nullable String checkClusterId(Endpoint server, ManagedChannel channel, Deadline by)
             throws InterruptedException {
         if (!servers.needsIdCheck(server)) {
@@ -134,7 +137,8 @@ final class Etcd3Client implements AutoCloseable {
 
     private record Response<A>(Link from, Reply<A> reply) {}
 
-    /// Sends a call to the servers in turn. Returns the first usable response, or the failure if there is none by the deadline.
+    /// Sends a call to the servers in turn. Returns the first usable response, or the failure if
+    /// there is none by the deadline.
     <Q, A> Reply<A> call(MethodDescriptor<Q, A> method, Q request, RetryPolicy repeat, Deadline by)
             throws InterruptedException {
         Result<Response<A>> result =
@@ -199,9 +203,11 @@ final class Etcd3Client implements AutoCloseable {
         }
         return switch (authentication.call(link.channel(), method, request, by)) {
             case UnaryCall.Result.Success<A>(A answer) -> {
-                String rejection = servers.checkClusterId(link.server(), Responses.clusterId(answer));
+                String rejection =
+                        servers.checkClusterId(link.server(), Responses.clusterId(answer));
                 yield rejection == null
-                        ? AttemptOutcome.answered(new Response<>(link, new Reply.Answered<>(answer)))
+                        ? AttemptOutcome.answered(
+                                new Response<>(link, new Reply.Answered<>(answer)))
                         : AttemptOutcome.noResponse(Kind.FAILED, rejection);
             }
             case UnaryCall.Result.Failure<A>(Status status) -> failure(link, status);
@@ -242,7 +248,8 @@ final class Etcd3Client implements AutoCloseable {
         }
     }
 
-    /// Describes why a channel could not connect. gRPC reveals the cause only in the status of a call, so this makes one, which fails at once.
+    /// Describes why a channel could not connect. gRPC reveals the cause only in the status of a
+    /// call, so this makes one, which fails at once.
     private String whyUnreachable(ManagedChannel channel, Deadline by) throws InterruptedException {
         Throwable cause = null;
         if (servers.areEncrypted()
@@ -279,7 +286,8 @@ final class Etcd3Client implements AutoCloseable {
 
     /// Returns an established connection for a stream.
     ///
-    /// @param moved called when calls have switched to another connection, so that the stream can follow. A stream to a lost host would otherwise deliver nothing until its keepalive fails
+    /// @param moved called when calls have switched to another connection, so that the stream can
+    ///   follow. A stream to a lost host would otherwise deliver nothing until its keepalive fails
     /// @return null if no server is reachable in time
     EtcdAuthentication.@Nullable AuthenticatedChannel stream(Deadline by, Runnable moved)
             throws InterruptedException {

@@ -40,7 +40,8 @@ record Etcd3Connection(Etcd3Client client, Context context) implements DcsConnec
                         .setLimit(KEYS_PER_PAGE);
         List<ClusterId> found = new ArrayList<>();
         while (true) {
-            switch (client.call(KVGrpc.getRangeMethod(), request.build(), RetryPolicy.HARMLESS, by)) {
+            switch (client.call(
+                    KVGrpc.getRangeMethod(), request.build(), RetryPolicy.HARMLESS, by)) {
                 case Reply.Answered<RangeResponse>(RangeResponse page) -> {
                     for (KeyValue each : page.getKvsList()) {
                         KeyPaths.clusterOf(context.namespace(), each.getKey().toStringUtf8())

@@ -59,7 +59,8 @@ final class Etcd3Store implements KeyValueStore {
     /// The maximum number of renewals in one call, if the Raft term keeps changing.
     private static final int RENEWALS_MAX = 3;
 
-    /// The maximum number of keys in one read. It is far more than members write, and small enough for the heap.
+    /// The maximum number of keys in one read. It is far more than members write, and small enough
+    /// for the heap.
     private static final int KEYS_MAX = 5_000;
 
     private final Etcd3Client client;
@@ -69,7 +70,8 @@ final class Etcd3Store implements KeyValueStore {
     private final Etcd3Watch watch;
     private final AccessDenial denial = new AccessDenial();
 
-    /// Whether other clients store so much below the cluster's prefix that it cannot be read in one request.
+    /// Whether other clients store so much below the cluster's prefix that it cannot be read in one
+    /// request.
     private volatile boolean hasTooManyKeys;
 
     Etcd3Store(Etcd3Client client, KeyPaths paths) {
@@ -120,7 +122,9 @@ final class Etcd3Store implements KeyValueStore {
         };
     }
 
-    /// Reads all keys below the prefix, or only the cluster's own if there are too many. A range request is preferred, because older etcd releases refuse even a read-only transaction while their database is full.
+    /// Reads all keys below the prefix, or only the cluster's own if there are too many. A range
+    /// request is preferred, because older etcd releases refuse even a read-only transaction while
+    /// their database is full.
     private Reply<RangeResponse> allKeys(Deadline by) throws InterruptedException {
         RangeRequest request =
                 RangeRequest.newBuilder()
@@ -146,7 +150,8 @@ final class Etcd3Store implements KeyValueStore {
 
     private Reply<RangeResponse> ownKeys(Deadline by) throws InterruptedException {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
-        keys.ownKeyRequests().forEach(range -> txn.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
+        keys.ownKeyRequests()
+                .forEach(range -> txn.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
         return switch (client.call(KVGrpc.getTxnMethod(), txn.build(), RetryPolicy.HARMLESS, by)) {
             case Reply.Answered<TxnResponse>(TxnResponse answer) -> {
                 RangeResponse.Builder all =
@@ -198,7 +203,8 @@ final class Etcd3Store implements KeyValueStore {
     public WriteResult remove(String key, Precondition when, Deadline by)
             throws InterruptedException {
         TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(deletion(key));
-        // If etcd cannot have issued the revision, the deletion succeeds only if the key is already missing.
+        // If etcd cannot have issued the revision, the deletion succeeds only if the key is already
+        // missing.
         if (!addPrecondition(txn, key, when)) {
             addPrecondition(txn, key, Precondition.absent());
         }
@@ -232,7 +238,8 @@ final class Etcd3Store implements KeyValueStore {
                             ? commit(
                                     TxnRequest.newBuilder()
                                             .addCompare(
-                                                    revisionEquals(key, answer.getKvs(0).getModRevision()))
+                                                    revisionEquals(
+                                                            key, answer.getKvs(0).getModRevision()))
                                             .addSuccess(deletion(key))
                                             .build(),
                                     NOT_OWNED,
@@ -322,7 +329,8 @@ final class Etcd3Store implements KeyValueStore {
 
     private Reply<TxnResponse> txn(TxnRequest request, Deadline by) throws InterruptedException {
         long askedAt = client.time().nanos();
-        Reply<TxnResponse> reply = client.call(KVGrpc.getTxnMethod(), request, RetryPolicy.NEVER, by);
+        Reply<TxnResponse> reply =
+                client.call(KVGrpc.getTxnMethod(), request, RetryPolicy.NEVER, by);
         if (reply instanceof Reply.Answered<TxnResponse>(TxnResponse answer)
                 && answer.getSucceeded()) {
             cache.recordWrite(answer.getHeader().getRevision(), askedAt);
@@ -343,7 +351,8 @@ final class Etcd3Store implements KeyValueStore {
                 LeaseGrantRequest.newBuilder()
                         .setTTL(Math.max(1, ttl.plusMillis(999).toSeconds()))
                         .build();
-        return switch (client.call(LeaseGrpc.getLeaseGrantMethod(), request, RetryPolicy.HARMLESS, by)) {
+        return switch (client.call(
+                LeaseGrpc.getLeaseGrantMethod(), request, RetryPolicy.HARMLESS, by)) {
             case Reply.Answered<LeaseGrantResponse>(LeaseGrantResponse answer) ->
                     answer.getError().isEmpty()
                             ? new SessionResult.Granted(session(answer.getID(), answer.getTTL()))
@@ -355,7 +364,10 @@ final class Etcd3Store implements KeyValueStore {
         };
     }
 
-    /// Renews a session that a leader lease depends on. A renewal does not go through Raft, so a stalled former etcd leader can acknowledge it while the new leader lets the lease expire. The renewal is therefore accepted only if a linearizable read afterwards finds the same Raft term. Any later leader restarts the TTL.
+    /// Renews a session that a leader lease depends on. A renewal does not go through Raft, so a
+    /// stalled former etcd leader can acknowledge it while the new leader lets the lease expire.
+    /// The renewal is therefore accepted only if a linearizable read afterwards finds the same Raft
+    /// term. Any later leader restarts the TTL.
     @Override
     public SessionResult renewSession(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
@@ -389,7 +401,8 @@ final class Etcd3Store implements KeyValueStore {
         return new SessionResult.Unknown("the lease was renewed only by a former etcd leader");
     }
 
-    /// Renews a session without the confirming read, because no fencing depends on this renewal. It therefore does not show that the cache is current.
+    /// Renews a session without the confirming read, because no fencing depends on this renewal. It
+    /// therefore does not show that the cache is current.
     @Override
     public SessionResult keepSession(Session session, Deadline by) throws InterruptedException {
         return keepAlive(session, by).result();

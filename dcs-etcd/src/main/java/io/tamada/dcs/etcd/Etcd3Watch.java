@@ -43,7 +43,8 @@ final class Etcd3Watch implements AutoCloseable {
     private volatile @Nullable WatchStream current;
     private volatile boolean closed;
 
-    /// Whether the last stream was established. Only the watch thread of [Etcd3Client] uses this field.
+    /// Whether the last stream was established. Only the watch thread of [Etcd3Client] uses this
+    /// field.
     private boolean lastStreamOpened = true;
 
     Etcd3Watch(Etcd3Client client, EtcdKeys keys, KeyCache cache) {
@@ -67,7 +68,8 @@ final class Etcd3Watch implements AutoCloseable {
             return;
         }
         try {
-            AuthenticatedChannel authenticated = client.stream(Deadline.after(client.time(), CONNECT_TIMEOUT), events);
+            AuthenticatedChannel authenticated =
+                    client.stream(Deadline.after(client.time(), CONNECT_TIMEOUT), events);
             if (authenticated == null) {
                 events.end();
             } else {
@@ -102,7 +104,8 @@ final class Etcd3Watch implements AutoCloseable {
         }
     }
 
-    /// One watch stream. [#run] ends the stream; [Etcd3Client] calls it when it switches to another server.
+    /// One watch stream. [#run] ends the stream; [Etcd3Client] calls it when it switches to another
+    /// server.
     private final class WatchStream implements StreamObserver<WatchResponse>, Runnable {
 
         private @Nullable StreamObserver<WatchRequest> requests;
@@ -121,7 +124,8 @@ final class Etcd3Watch implements AutoCloseable {
                 return;
             }
             resumeRevision = cache.resumeRevision();
-            StreamObserver<WatchRequest> stream = WatchGrpc.newStub(authenticated.channel()).watch(this);
+            StreamObserver<WatchRequest> stream =
+                    WatchGrpc.newStub(authenticated.channel()).watch(this);
             requests = stream;
             stream.onNext(
                     WatchRequest.newBuilder()
@@ -129,7 +133,8 @@ final class Etcd3Watch implements AutoCloseable {
                                     WatchCreateRequest.newBuilder()
                                             .setKey(keys.first())
                                             .setRangeEnd(keys.end())
-                                            .setStartRevision(resumeRevision == 0 ? 0 : resumeRevision + 1))
+                                            .setStartRevision(
+                                                    resumeRevision == 0 ? 0 : resumeRevision + 1))
                             .build());
         }
 
@@ -170,7 +175,8 @@ final class Etcd3Watch implements AutoCloseable {
                 return;
             }
             if (response.getCreated()) {
-                cache.watchOpened(resumeRevision == 0 ? response.getHeader().getRevision() : resumeRevision);
+                cache.watchOpened(
+                        resumeRevision == 0 ? response.getHeader().getRevision() : resumeRevision);
                 opened = true;
                 // An earlier read may lack changes made before the stream started.
                 subscribers.tell(Hint.CONNECTION);
@@ -192,7 +198,9 @@ final class Etcd3Watch implements AutoCloseable {
             subscribers.tell(hints);
         }
 
-        /// Returns the hint for a changed key. A member that has only advanced its WAL position does not trigger an HA cycle. Any other change of a member key does, in particular the leader's lease renewal.
+        /// Returns the hint for a changed key. A member that has only advanced its WAL position
+        /// does not trigger an HA cycle. Any other change of a member key does, in particular the
+        /// leader's lease renewal.
         private Hint hint(String key, KeyValue now, boolean gone) {
             Hint hint = KeyPaths.hint(key);
             if (hint != Hint.MEMBERS || gone) {

@@ -97,7 +97,8 @@ final class EtcdAuthentication {
         return new AuthenticatedChannel(withToken(channel));
     }
 
-    /// Whether a valid read failed because of the credentials or the user's roles. etcd reports a wrong password and a missing user name as invalid arguments.
+    /// Whether a valid read failed because of the credentials or the user's roles. etcd reports a
+    /// wrong password and a missing user name as invalid arguments.
     static boolean isDenial(Status status) {
         return switch (status.getCode()) {
             case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> true;

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// Supplies the servers for the calls of both API versions, from DNS SRV records if so configured.
 final class EtcdCalls implements ServerCalls.Servers<Endpoint> {
 
-    /// The longest pause between attempts. It is short, so that a call succeeds soon after etcd has elected a leader.
+    /// The longest pause between attempts. It is short, so that a call succeeds soon after etcd has
+    /// elected a leader.
     private static final Duration PAUSE_MAX = Duration.ofMillis(200);
 
     private final EtcdServers servers;
@@ -26,7 +27,10 @@ final class EtcdCalls implements ServerCalls.Servers<Endpoint> {
     }
 
     static ServerCalls<Endpoint> to(
-            EtcdServers servers, EtcdSettings settings, TimeSource time, Consumer<Endpoint> reconnect) {
+            EtcdServers servers,
+            EtcdSettings settings,
+            TimeSource time,
+            Consumer<Endpoint> reconnect) {
         ServiceRecords records = settings.records();
         ServiceLookup lookup = records == null ? null : new ServiceLookup(records, servers, time);
         return new ServerCalls<>(

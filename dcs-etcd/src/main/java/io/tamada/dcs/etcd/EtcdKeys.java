@@ -33,7 +33,8 @@ record EtcdKeys(KeyPaths paths) {
         return Bytes.prefixEnd(paths.prefix());
     }
 
-    /// Returns range requests that cover only the keys that members write, and no other keys below the prefix.
+    /// Returns range requests that cover only the keys that members write, and no other keys below
+    /// the prefix.
     List<RangeRequest> ownKeyRequests() {
         String members = paths.absolute(KeyPaths.MEMBERS);
         Stream<String> single = Stream.of(DcsKey.Single.values()).map(KeyPaths::key);

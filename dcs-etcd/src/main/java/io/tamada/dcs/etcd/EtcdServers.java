@@ -40,7 +40,8 @@ final class EtcdServers {
         return order;
     }
 
-    /// Like [#inOrder], but first starts the DNS lookups that are due. Waits only for the lookup of the first server.
+    /// Like [#inOrder], but first starts the DNS lookups that are due. Waits only for the lookup of
+    /// the first server.
     List<Endpoint> resolved(Deadline by) throws InterruptedException {
         List<Endpoint> names = names();
         for (Endpoint name : names) {
@@ -112,10 +113,12 @@ final class EtcdServers {
         return cluster.needsIdCheck(server);
     }
 
-    /// Returns the configured servers whose cluster ID is not confirmed and that are not in etcd's member list.
+    /// Returns the configured servers whose cluster ID is not confirmed and that are not in etcd's
+    /// member list.
     synchronized List<Endpoint> unlisted() {
         return expanded(configured).stream()
-                .filter(server -> needsIdCheck(server) && !discoveredServers.contains(server.name()))
+                .filter(server ->
+                        needsIdCheck(server) && !discoveredServers.contains(server.name()))
                 .toList();
     }
 

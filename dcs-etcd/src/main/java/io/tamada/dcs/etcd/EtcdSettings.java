@@ -196,7 +196,8 @@ record EtcdSettings(
                 }
             }
             if (found.isEmpty()) {
-                throw section.invalidSetting("hosts", "is missing; set hosts, host, url, proxy or srv");
+                throw section.invalidSetting(
+                        "hosts", "is missing; set hosts, host, url, proxy or srv");
             }
             return found;
         }

@@ -15,7 +15,9 @@ enum FailureKind {
     /// The request may have been applied.
     UNKNOWN;
 
-    /// The errors that etcd returns before it proposes a request to Raft. They are matched by text because their codes differ between releases: a learner answers `UNAVAILABLE` in 3.4 and `FAILED_PRECONDITION` in 3.6.
+    /// The errors that etcd returns before it proposes a request to Raft. They are matched by text
+    /// because their codes differ between releases: a learner answers `UNAVAILABLE` in 3.4 and
+    /// `FAILED_PRECONDITION` in 3.6.
     private static final Set<String> REJECTED =
             Set.of(
                     "etcdserver: rpc not supported for learner",

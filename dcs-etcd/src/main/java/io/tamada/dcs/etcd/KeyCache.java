@@ -38,7 +38,8 @@ final class KeyCache {
     /// The revision after this client's last write.
     private long lastWriteRevision;
 
-    /// The revision in the latest response. The next fields hold the time of its request, and whether and until when the cache is known to be complete.
+    /// The revision in the latest response. The next fields hold the time of its request, and
+    /// whether and until when the cache is known to be complete.
     private long answered;
 
     private long responseRequestedAt;

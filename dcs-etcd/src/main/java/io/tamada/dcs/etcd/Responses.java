@@ -10,7 +10,8 @@ import io.etcd.jetcd.api.TxnResponse;
 final class Responses {
     private Responses() {}
 
-    /// Returns the cluster ID in a response, or 0 for a type of response that no decision depends on.
+    /// Returns the cluster ID in a response, or 0 for a type of response that no decision depends
+    /// on.
     static long clusterId(Object response) {
         return switch (response) {
             case RangeResponse r -> r.getHeader().getClusterId();

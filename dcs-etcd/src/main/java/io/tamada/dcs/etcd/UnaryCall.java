@@ -28,7 +28,9 @@ final class UnaryCall {
         record Failure<A>(Status status) implements Result<A> {}
     }
 
-    /// Sends one request and waits for its response. A stream stays open until the response arrives, because etcd's gRPC proxy cancels a half-closed one. It must not stay open longer: the proxy would go on renewing a lease by itself.
+    /// Sends one request and waits for its response. A stream stays open until the response
+    /// arrives, because etcd's gRPC proxy cancels a half-closed one. It must not stay open longer:
+    /// the proxy would go on renewing a lease by itself.
     static <Q, A> Result<A> call(
             Channel channel, MethodDescriptor<Q, A> method, Q request, Deadline by)
             throws InterruptedException {
@@ -48,7 +50,8 @@ final class UnaryCall {
             if (answer.state() != Future.State.SUCCESS) {
                 call.cancel("the caller has stopped waiting", null);
             } else if (streams) {
-                // Close the stream normally, because etcd counts a cancelled stream as a failed request.
+                // Close the stream normally, because etcd counts a cancelled stream as a failed
+                // request.
                 call.halfClose();
             }
         }

@@ -113,8 +113,7 @@ class Etcd2AccessTest {
     }
 
     @Test
-    void a_user_logs_in_and_a_wrong_password_is_reported_without_being_shown()
-            throws Exception {
+    void a_user_logs_in_and_a_wrong_password_is_reported_without_being_shown() throws Exception {
         EtcdServer server = server();
         administer(server, "users/root", "{\"user\":\"root\",\"password\":\"admin-secret\"}");
         administer(

@@ -127,7 +127,8 @@ class Etcd2HttpTest {
 
     @ParameterizedTest
     @ValueSource(ints = {429, 500})
-    void a_failed_write_is_not_repeated_and_the_next_goes_to_another_server(int status) throws Exception {
+    void a_failed_write_is_not_repeated_and_the_next_goes_to_another_server(int status)
+            throws Exception {
         AtomicInteger requests = new AtomicInteger();
         Supplier<Response> theFirstFails =
                 () -> requests.incrementAndGet() == 1 ? new Response(status, "no") : LEADER;

@@ -62,7 +62,8 @@ class Etcd3LearnerTest {
                                 ClusterGrpc.getMemberListMethod(),
                                 MemberListRequest.getDefaultInstance(),
                                 soon())
-                        instanceof UnaryCall.Result.Success<MemberListResponse>(MemberListResponse list)
+                        instanceof
+                        UnaryCall.Result.Success<MemberListResponse>(MemberListResponse list)
                 && list.getMembersList().stream()
                         .anyMatch(member ->
                                 member.getClientURLsList()

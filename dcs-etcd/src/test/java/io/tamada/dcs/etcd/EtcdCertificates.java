@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Server and client certificates for mutual TLS, with a key in the traditional format that many tools still write.
+/// Server and client certificates for mutual TLS, with a key in the traditional format that many
+/// tools still write.
 record EtcdCertificates(
         Certificates authority, Certificates strangers, Certificates.Signed client, Path key) {
 

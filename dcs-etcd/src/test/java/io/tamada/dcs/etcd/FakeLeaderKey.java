@@ -9,7 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/// A fake etcd v2 server with one key. It creates, renews and deletes the key as etcd does, and a test can inject failures.
+/// A fake etcd v2 server with one key. It creates, renews and deletes the key as etcd does, and a
+/// test can inject failures.
 final class FakeLeaderKey implements AutoCloseable {
 
     private static final String COMPARE_FAILED =

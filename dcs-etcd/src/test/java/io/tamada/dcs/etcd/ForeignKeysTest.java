@@ -35,8 +35,8 @@ class ForeignKeysTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "35, 1000000", "5001, 1"})
-    void the_cluster_is_read_without_the_keys_of_other_clients(int count, int bytes, @TempDir Path folder)
-            throws Exception {
+    void the_cluster_is_read_without_the_keys_of_other_clients(
+            int count, int bytes, @TempDir Path folder) throws Exception {
         List<String> own = List.of("config", "leader", "members/a", "optime/leader", "upgrade");
         KeyPaths paths = KeyPaths.of("/service", "demo", null);
         try (EtcdServer etcd = EtcdServer.single(folder, "--unsafe-no-fsync").start().serving();
@@ -60,7 +60,8 @@ class ForeignKeysTest {
     }
 
     @Test
-    void the_v2_api_reads_the_cluster_without_the_keys_of_other_clients(@TempDir Path folder) throws Exception {
+    void the_v2_api_reads_the_cluster_without_the_keys_of_other_clients(@TempDir Path folder)
+            throws Exception {
         KeyPaths paths = KeyPaths.of("/service", "demo", null);
         try (EtcdServer etcd = EtcdServer.single(folder, "--unsafe-no-fsync").start().serving();
                 Etcd2Http http =

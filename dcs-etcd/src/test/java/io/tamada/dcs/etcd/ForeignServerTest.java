@@ -26,8 +26,8 @@ class ForeignServerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void a_server_of_another_cluster_is_reported_and_not_used(int version, @TempDir Path one, @TempDir Path two)
-            throws Exception {
+    void a_server_of_another_cluster_is_reported_and_not_used(
+            int version, @TempDir Path one, @TempDir Path two) throws Exception {
         KeyPaths paths = KeyPaths.of("/service", "demo", null);
         Duration ttl = Duration.ofSeconds(30);
         try (EtcdServer known = EtcdServer.single(one).start().serving();

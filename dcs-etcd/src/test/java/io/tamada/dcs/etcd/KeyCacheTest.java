@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The cache when responses and events arrive out of order, are lost, or come from an etcd whose revision went backwards.
+/// The cache when responses and events arrive out of order, are lost, or come from an etcd whose
+/// revision went backwards.
 class KeyCacheTest {
 
     private static final Duration WITHIN = Duration.ofNanos(100);
@@ -42,7 +43,8 @@ class KeyCacheTest {
 
     /// All keys were read in this state, at time 0; the watch is open.
     private void upToDate(long revision, Entry... entries) {
-        assertThat(cache.recordRead(List.of(entries), revision, cache.resumeRevision(), 0)).isTrue();
+        assertThat(cache.recordRead(List.of(entries), revision, cache.resumeRevision(), 0))
+                .isTrue();
         cache.watchOpened(cache.resumeRevision());
     }
 
@@ -112,7 +114,8 @@ class KeyCacheTest {
     void the_cache_restarts_when_the_revision_goes_backwards() {
         upToDate(10, entry("leader", 10));
         cache.recordWrite(10, 0);
-        assertThat(cache.recordRead(List.of(entry("leader", 3)), 4, cache.resumeRevision(), 1)).isFalse();
+        assertThat(cache.recordRead(List.of(entry("leader", 3)), 4, cache.resumeRevision(), 1))
+                .isFalse();
         assertThat(told(1)).isNull();
         assertThat(cache.resumeRevision()).isEqualTo(4);
         cache.watchOpened(4);

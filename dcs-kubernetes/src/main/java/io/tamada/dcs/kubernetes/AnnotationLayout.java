@@ -23,14 +23,16 @@ record AnnotationLayout(String prefix, boolean endpoints) {
     /// The pod annotation that holds a member's status.
     static final String MEMBER = "status";
 
-    /// The annotation that protects an Endpoints object. When kube-controller-manager starts, it deletes the Endpoints that have neither a Service of the same name nor this annotation.
+    /// The annotation that protects an Endpoints object. When kube-controller-manager starts, it
+    /// deletes the Endpoints that have neither a Service of the same name nor this annotation.
     private static final String PROTECTION_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
 
     private static final List<String> SYNC = List.of("leader", "quorum", "sync_standby");
     private static final List<String> FAILOVER =
             List.of("leader", "member", "scheduled_at", "max_gap", "site");
 
-    /// The status fields that are valid only together with the `optime` that they were written with.
+    /// The status fields that are valid only together with the `optime` that they were written
+    /// with.
     private static final List<String> OPTIME_BOUND_FIELDS =
             List.of("acknowledged_lsn", "lossless_ends", "written_by");
 
@@ -57,9 +59,13 @@ record AnnotationLayout(String prefix, boolean endpoints) {
         };
     }
 
-    /// Returns the annotations that keep Kubernetes from deleting a key's object. The leader object gets none: the Service for clients already protects it, and the annotation would stop its mirroring to EndpointSlices.
+    /// Returns the annotations that keep Kubernetes from deleting a key's object. The leader object
+    /// gets none: the Service for clients already protects it, and the annotation would stop its
+    /// mirroring to EndpointSlices.
     Map<String, String> protection(DcsKey.Single key) {
-        return endpoints && !object(key).equals(prefix) ? Map.of(PROTECTION_ANNOTATION, "{}") : Map.of();
+        return endpoints && !object(key).equals(prefix)
+                ? Map.of(PROTECTION_ANNOTATION, "{}")
+                : Map.of();
     }
 
     /// Converts a key's value to annotations.
@@ -75,7 +81,8 @@ record AnnotationLayout(String prefix, boolean endpoints) {
             case STATUS -> {
                 Map<String, @Nullable String> all = splitFields(STATUS, text);
                 String current = optimeSuffix(all.get("optime"));
-                OPTIME_BOUND_FIELDS.forEach(name -> all.computeIfPresent(name, (_, value) -> value + current));
+                OPTIME_BOUND_FIELDS.forEach(
+                        name -> all.computeIfPresent(name, (_, value) -> value + current));
                 yield all;
             }
             case SYNC -> splitFields(SYNC, text);
@@ -83,13 +90,16 @@ record AnnotationLayout(String prefix, boolean endpoints) {
         };
     }
 
-    /// Returns the suffix that ties a field to its `optime`. Patroni and earlier releases leave unknown annotations unchanged when they write the status, so a field whose suffix names another `optime` is ignored.
+    /// Returns the suffix that ties a field to its `optime`. Patroni and earlier releases leave
+    /// unknown annotations unchanged when they write the status, so a field whose suffix names
+    /// another `optime` is ignored.
     private static String optimeSuffix(@Nullable String optime) {
         return "@" + optime;
     }
 
     /// Splits a JSON object into one string per field.
-    private static Map<String, @Nullable String> splitFields(List<String> names, @Nullable String text) {
+    private static Map<String, @Nullable String> splitFields(
+            List<String> names, @Nullable String text) {
         Map<String, ?> fields = text == null ? Map.of() : Json.parseObject(text);
         Map<String, @Nullable String> all = new LinkedHashMap<>();
         for (String name : names) {

@@ -26,7 +26,9 @@ sealed interface ApiReply {
             boolean lacksPermission)
             implements ApiReply {
 
-        /// Matches the message for a missing RBAC rule. A quota, an admission policy and a terminating namespace give the same status and reason, so only the wording distinguishes them.
+        /// Matches the message for a missing RBAC rule. A quota, an admission policy and a
+        /// terminating namespace give the same status and reason, so only the wording distinguishes
+        /// them.
         private static final Pattern UNAUTHORIZED =
                 Pattern.compile("forbidden: User \".*\" cannot \\w+ resource ");
 

@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.HostnameVerifier;
 import okhttp3.HttpUrl;
 
-/// The addresses of the API server. The servers behind the configured address are tried first, and then that address itself.
+/// The addresses of the API server. The servers behind the configured address are tried first, and
+/// then that address itself.
 final class ApiServers {
 
     private final HttpUrl given;
@@ -64,7 +65,8 @@ final class ApiServers {
     }
 
     synchronized List<HttpUrl> inOrder() {
-        return order.sort(Stream.concat(directServers.stream(), Stream.of(given)).distinct().toList());
+        return order.sort(
+                Stream.concat(directServers.stream(), Stream.of(given)).distinct().toList());
     }
 
     HttpUrl current() {

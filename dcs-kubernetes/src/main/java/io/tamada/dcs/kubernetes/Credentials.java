@@ -84,7 +84,9 @@ record Credentials(
                         null,
                         true);
         ClientBuilder builder =
-                new ClientBuilder().setBasePath("https://" + address).setAuthentication(authentication);
+                new ClientBuilder()
+                        .setBasePath("https://" + address)
+                        .setAuthentication(authentication);
         return built(builder, "the service account's token " + token, authentication)
                 .using(tls.renewingContext(), tls.trustManager());
     }
@@ -184,7 +186,8 @@ record Credentials(
         return new Credentials(client.getHttpClient(), server, headers(client), source, token);
     }
 
-    /// Returns the headers for basic authentication, which the API client adds itself and its HTTP client does not.
+    /// Returns the headers for basic authentication, which the API client adds itself and its HTTP
+    /// client does not.
     private static Headers headers(ApiClient client) {
         Map<String, String> headers = new HashMap<>();
         try {

@@ -97,7 +97,9 @@ final class KubeObjects implements AutoCloseable {
         return cache;
     }
 
-    /// Whether the watch is open and has delivered every change seen in other responses, such as this client's own writes. Only this comparison distinguishes a hung watch from an idle one. If the watch is hung, this method restarts it.
+    /// Whether the watch is open and has delivered every change seen in other responses, such as
+    /// this client's own writes. Only this comparison distinguishes a hung watch from an idle one.
+    /// If the watch is hung, this method restarts it.
     boolean isLive() {
         Deadline late = catchUpDeadline;
         if (late != null && late.hasPassed()) {
@@ -106,7 +108,8 @@ final class KubeObjects implements AutoCloseable {
         return live && late == null;
     }
 
-    /// Returns a cached object after the listener has processed it, because edits depend on the listener's state.
+    /// Returns a cached object after the listener has processed it, because edits depend on the
+    /// listener's state.
     private synchronized @Nullable KubeObject cachedObject(String name) {
         return cache.objects().get(name);
     }
@@ -209,7 +212,8 @@ final class KubeObjects implements AutoCloseable {
 
     /// Changes one object, and retries after a concurrent change. An edit is refused only after the
     /// object has been read again. An object without the cluster's labels is never changed.
-    ObjectEdit.Result edit(String name, ObjectEdit.EditFunction editFunction, Deadline by) throws InterruptedException {
+    ObjectEdit.Result edit(String name, ObjectEdit.EditFunction editFunction, Deadline by)
+            throws InterruptedException {
         KubeObject now = cachedObject(name);
         boolean fresh = false;
         boolean uncertain = false;
@@ -275,9 +279,11 @@ final class KubeObjects implements AutoCloseable {
     private static ObjectEdit.Result refused(ObjectEdit.Result result, boolean uncertain) {
         return switch (result) {
             case ObjectEdit.Result.Refused(String reason) when uncertain ->
-                    new ObjectEdit.Result.Unknown("an earlier attempt may have been applied: " + reason);
+                    new ObjectEdit.Result.Unknown(
+                            "an earlier attempt may have been applied: " + reason);
             case ObjectEdit.Result.Denied(String problem) when uncertain ->
-                    new ObjectEdit.Result.Unknown("an earlier attempt may have been applied: " + problem);
+                    new ObjectEdit.Result.Unknown(
+                            "an earlier attempt may have been applied: " + problem);
             default -> result;
         };
     }
@@ -295,7 +301,8 @@ final class KubeObjects implements AutoCloseable {
     /// @param problem null if the read succeeded
     record ObjectRead(@Nullable KubeObject object, ObjectEdit.@Nullable Result problem) {}
 
-    /// Reads an object that this cluster is about to change. An object without the cluster's labels is reported as a problem.
+    /// Reads an object that this cluster is about to change. An object without the cluster's labels
+    /// is reported as a problem.
     private ObjectRead readOwn(String name, Deadline by) throws InterruptedException {
         ObjectRead readResult = read(name, by);
         KubeObject found = readResult.object();
@@ -303,7 +310,8 @@ final class KubeObjects implements AutoCloseable {
             return readResult;
         }
         if (!found.labels().entrySet().containsAll(kind.clusterLabels().entrySet())) {
-            return new ObjectRead(null, new ObjectEdit.Result.Denied(api.errorLog().logOnce(foreign(found))));
+            return new ObjectRead(
+                    null, new ObjectEdit.Result.Denied(api.errorLog().logOnce(foreign(found))));
         }
         update(known -> known.withObject(found));
         return readResult;
@@ -312,11 +320,14 @@ final class KubeObjects implements AutoCloseable {
     /// Reads an object, whatever its labels. A Role for Patroni may allow `list` but not `get`.
     ObjectRead read(String name, Deadline by) throws InterruptedException {
         ApiRequest get = ApiRequest.get(kind.namespace(), kind.resource(), name);
-        return switch (api.sendWithFallback(get, get.asCollection(ApiRequest.Verb.LIST, Map.of()), by)) {
+        return switch (api.sendWithFallback(
+                get, get.asCollection(ApiRequest.Verb.LIST, Map.of()), by)) {
             case ApiReply.Answered answered when answered.isOk() ->
-                    new ObjectRead(objectsIn(answered.body()).stream().findFirst().orElse(null), null);
+                    new ObjectRead(
+                            objectsIn(answered.body()).stream().findFirst().orElse(null), null);
             case ApiReply.Answered answered when answered.isMissing() -> new ObjectRead(null, null);
-            case ApiReply.Answered answered when !api.isBusy(answered) && !answered.isServerError() ->
+            case ApiReply.Answered answered
+                    when !api.isBusy(answered) && !answered.isServerError() ->
                     new ObjectRead(null, new ObjectEdit.Result.Denied(answered.problem()));
             case ApiReply.Answered answered ->
                     new ObjectRead(null, new ObjectEdit.Result.Unknown(answered.problem()));
@@ -452,7 +463,8 @@ final class KubeObjects implements AutoCloseable {
     private WatchEnd listAndWatch(boolean wasLost) throws InterruptedException {
         long before = cache.completeVersion();
         ApiReply answer =
-                api.sendRequest(all(ApiRequest.Verb.LIST, Map.of()), Deadline.after(time, PAUSE_MAX));
+                api.sendRequest(
+                        all(ApiRequest.Verb.LIST, Map.of()), Deadline.after(time, PAUSE_MAX));
         return handleListResponse(answer, before) == null
                 ? watchOnce(wasLost)
                 : new WatchEnd.Failed(answer.retryAfterOr(PAUSE));
@@ -519,7 +531,8 @@ final class KubeObjects implements AutoCloseable {
         }
     }
 
-    /// Interprets an error event of an open watch. An event has no headers, so the retry delay is in its body.
+    /// Interprets an error event of an open watch. An event has no headers, so the retry delay is
+    /// in its body.
     private static WatchEnd endedBy(Map<?, ?> status) {
         if (Long.valueOf(410).equals(status.get("code"))) {
             return new WatchEnd.TooOld();

@@ -6,8 +6,8 @@ import io.tamada.dcs.call.AttemptOutcome;
 import io.tamada.dcs.call.AttemptOutcome.Kind;
 import io.tamada.dcs.call.ServerCalls;
 import io.tamada.dcs.call.ServerCalls.Permit;
-import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.call.ServerCalls.Result;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
@@ -53,7 +53,8 @@ final class KubernetesApi implements AutoCloseable {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
     private static final int REQUESTS_MAX = 32;
 
-    /// The maximum number of JSON values in a response. A list has all pods of a cluster, and a pod has about a thousand values.
+    /// The maximum number of JSON values in a response. A list has all pods of a cluster, and a pod
+    /// has about a thousand values.
     private static final int VALUES_MAX = 200_000;
 
     private static final MediaType JSON = MediaType.get("application/json");
@@ -109,7 +110,8 @@ final class KubernetesApi implements AutoCloseable {
         }
     }
 
-    /// Sends the request only if its permit allows it. This interceptor runs after the connection is established and before anything is sent.
+    /// Sends the request only if its permit allows it. This interceptor runs after the connection
+    /// is established and before anything is sent.
     private static Response checkPermit(okhttp3.Interceptor.Chain chain) throws IOException {
         Permit permit = chain.request().tag(Permit.class);
         if (permit != null && !permit.take()) {
@@ -146,14 +148,16 @@ final class KubernetesApi implements AutoCloseable {
 
     /// Sends the second of two equivalent requests if the Role does not allow the first. A
     /// permission is missing only if it allows neither.
-    ApiReply sendWithFallback(ApiRequest first, ApiRequest second, Deadline by) throws InterruptedException {
+    ApiReply sendWithFallback(ApiRequest first, ApiRequest second, Deadline by)
+            throws InterruptedException {
         ApiReply answer = callRenewingCredentials(first, by);
         return answer instanceof ApiReply.Answered answered && answered.lacksPermission()
                 ? sendRequest(second, by)
                 : explainDenial(first, answer);
     }
 
-    private ApiReply callRenewingCredentials(ApiRequest request, Deadline by) throws InterruptedException {
+    private ApiReply callRenewingCredentials(ApiRequest request, Deadline by)
+            throws InterruptedException {
         ApiReply answer = callServers(request, by);
         if (answer instanceof ApiReply.Answered answered && answered.status() == 401) {
             renewCredentials();
@@ -169,14 +173,16 @@ final class KubernetesApi implements AutoCloseable {
                         request.verb().isRead() ? RetryPolicy.HARMLESS : RetryPolicy.NEVER,
                         by,
                         (server, permit) -> {
-                            AttemptOutcome<ApiReply.Answered> outcome = send(request, server, permit, by);
+                            AttemptOutcome<ApiReply.Answered> outcome =
+                                    send(request, server, permit, by);
                             ApiReply.Answered answered = outcome.response();
                             if (answered != null && answered.status() == 401) {
                                 rejecting.add(server);
                             }
                             return outcome;
                         });
-        // Prefer another server next time: only this one may reject the credentials, for example because of a wrong clock or signing key.
+        // Prefer another server next time: only this one may reject the credentials, for example
+        // because of a wrong clock or signing key.
         rejecting.forEach(servers.order()::markFailed);
         ApiReply.Answered response = result.response();
         if (response != null) {
@@ -187,7 +193,8 @@ final class KubernetesApi implements AutoCloseable {
         return new ApiReply.NoResponse(result.problem(), result.copies() > 0);
     }
 
-    /// Reloads the credentials and closes the idle connections. The server checks the client certificate with every request, and an open connection keeps presenting the old one.
+    /// Reloads the credentials and closes the idle connections. The server checks the client
+    /// certificate with every request, and an open connection keeps presenting the old one.
     private void renewCredentials() {
         credentials.renew();
         client.connectionPool().evictAll();
@@ -198,7 +205,8 @@ final class KubernetesApi implements AutoCloseable {
         return errorLog;
     }
 
-    /// True for a temporary error: a retriable status code, or a `Retry-After` header. Such a response does not show whether the request was applied.
+    /// True for a temporary error: a retriable status code, or a `Retry-After` header. Such a
+    /// response does not show whether the request was applied.
     boolean isBusy(ApiReply.Answered answered) {
         return settings.busyCodes().contains(answered.status()) || answered.retryAfter() != null;
     }
@@ -368,7 +376,8 @@ final class KubernetesApi implements AutoCloseable {
                 case ConnectException _, NoRouteToHostException _, UnknownHostException _ ->
                         new ApiReply.NoResponse(what + ": connection failed", false);
                 case UnsentException _ ->
-                        new ApiReply.NoResponse("cannot send the request: " + Errors.text(e), false);
+                        new ApiReply.NoResponse(
+                                "cannot send the request: " + Errors.text(e), false);
                 case SSLHandshakeException _, SSLPeerUnverifiedException _ ->
                         new ApiReply.NoResponse(
                                 what + ": " + TlsFailures.describe(e).orElseThrow(), false);
@@ -396,7 +405,8 @@ final class KubernetesApi implements AutoCloseable {
             body = Json.parseObject(text, VALUES_MAX);
         } catch (JsonException e) {
             if (response.isSuccessful()) {
-                // A malformed success response must fail. It would otherwise look like an object without keys, or an empty list.
+                // A malformed success response must fail. It would otherwise look like an object
+                // without keys, or an empty list.
                 throw new IOException(Errors.text(e), e);
             }
             String start = text.length() > 200 ? text.substring(0, 200) + "…" : text;
@@ -405,7 +415,8 @@ final class KubernetesApi implements AutoCloseable {
         return new ApiReply.Answered(status, body, retryAfter(response));
     }
 
-    /// Returns the `Retry-After` delay, which the API server gives in seconds, or null if there is none.
+    /// Returns the `Retry-After` delay, which the API server gives in seconds, or null if there is
+    /// none.
     static @Nullable Duration retryAfter(Response response) {
         String pause = response.header("Retry-After");
         return pause != null && pause.matches("\\d{1,6}")
@@ -420,7 +431,8 @@ final class KubernetesApi implements AutoCloseable {
             switch (sendRequest(request, by)) {
                 case ApiReply.Answered answered when answered.isOk() ->
                         servers.use(KubeObject.of(answered.body()).subsets());
-                case ApiReply.Answered answered when answered.status() == 403 -> servers.disableLookup();
+                case ApiReply.Answered answered when answered.status() == 403 ->
+                        servers.disableLookup();
                 default -> {
                     // The next read retries.
                 }

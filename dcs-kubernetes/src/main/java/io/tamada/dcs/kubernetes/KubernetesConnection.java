@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 record KubernetesConnection(KubernetesApi api, KubernetesSettings settings, Context context)
         implements DcsConnection {
 
-    /// The page size of a list. It is small, so that a page of pods stays within the limits of one response.
+    /// The page size of a list. It is small, so that a page of pods stays within the limits of one
+    /// response.
     private static final String OBJECTS_PER_PAGE = "20";
 
     @Override

@@ -46,7 +46,8 @@ public final class KubernetesProvider implements DcsProvider {
                 KubernetesSettings.of(section(context.settings(), context.namespace()));
         Credentials credentials =
                 Credentials.of(settings, System.getenv(), Credentials.SERVICE_ACCOUNT);
-        return new KubernetesConnection(new KubernetesApi(settings, credentials), settings, context);
+        return new KubernetesConnection(
+                new KubernetesApi(settings, credentials), settings, context);
     }
 
     /// Returns the section with the effective namespace. As in Patroni, the top-level `namespace`

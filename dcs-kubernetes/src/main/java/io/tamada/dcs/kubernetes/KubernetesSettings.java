@@ -29,7 +29,8 @@ record KubernetesSettings(
         @Nullable String context,
         Set<Integer> busyCodes) {
 
-    /// The status codes that are always retried. 502 comes from a proxy that lost the API server during a request.
+    /// The status codes that are always retried. 502 comes from a proxy that lost the API server
+    /// during a request.
     private static final Set<Integer> ALWAYS_BUSY = Set.of(429, 500, 502, 503, 504);
 
     /// Reads a section.
@@ -50,7 +51,8 @@ record KubernetesSettings(
                         "is missing; specify the labels of this cluster's pods, for example {application: tamada}");
             }
             String namespace = section.textOf(SectionSettings.NAMESPACE);
-            LeaderEndpoint endpoint = new LeaderEndpoint(namespace, section.text("pod_ip"), ports());
+            LeaderEndpoint endpoint =
+                    new LeaderEndpoint(namespace, section.text("pod_ip"), ports());
             return new KubernetesSettings(
                     namespace,
                     labels,
@@ -79,7 +81,8 @@ record KubernetesSettings(
                 return Map.of();
             }
             if (!(value instanceof Map<?, ?> map)) {
-                throw section.invalidSetting(key, "'" + value + "' is not a mapping of labels to values");
+                throw section.invalidSetting(
+                        key, "'" + value + "' is not a mapping of labels to values");
             }
             Map<String, String> labels = new LinkedHashMap<>();
             map.forEach((name, text) -> labels.put(name.toString(), String.valueOf(text)));
@@ -93,7 +96,8 @@ record KubernetesSettings(
                 return List.of(port(Map.of("port", 5432L)));
             }
             if (!(value instanceof List<?> items) || items.isEmpty()) {
-                throw section.invalidSetting("ports", "'" + value + "' is not a list of {name, port}");
+                throw section.invalidSetting(
+                        "ports", "'" + value + "' is not a list of {name, port}");
             }
             return items.stream().map(this::port).toList();
         }

@@ -226,7 +226,8 @@ final class KubernetesStore implements DistributedConfigStore {
         ObjectEdit.EditFunction editFunction =
                 now -> {
                     if (ofLeader && text != null && leadership.isLost()) {
-                        return new ObjectEdit.Refuse("this member no longer holds the leader lease");
+                        return new ObjectEdit.Refuse(
+                                "this member no longer holds the leader lease");
                     }
                     Entry present = AnnotationLayout.entry(key, now);
                     String failure = preconditionFailure(present, when);
@@ -259,14 +260,17 @@ final class KubernetesStore implements DistributedConfigStore {
                 });
     }
 
-    /// Creates a headless Service as a second [protection][AnnotationLayout#protection] of an Endpoints object. This is done only for the configuration object, because Patroni creates only that Service and Kubernetes operators delete no other.
+    /// Creates a headless Service as a second [protection][AnnotationLayout#protection] of an
+    /// Endpoints object. This is done only for the configuration object, because Patroni creates
+    /// only that Service and Kubernetes operators delete no other.
     private void createService(String name, Deadline by) throws InterruptedException {
         Map<String, Object> service =
                 Map.of(
                         "metadata", Map.of("name", name, "labels", objects.kind().clusterLabels()),
                         "spec", Map.of("clusterIP", "None"));
         String problem =
-                switch (api.sendRequest(ApiRequest.create(settings.namespace(), "services", service), by)) {
+                switch (api.sendRequest(
+                        ApiRequest.create(settings.namespace(), "services", service), by)) {
                     // A missing permission has been logged.
                     case ApiReply.Answered answered ->
                             answered.isOk() || answered.isConflict() || answered.lacksPermission()
@@ -286,7 +290,8 @@ final class KubernetesStore implements DistributedConfigStore {
     }
 
     /// Returns why the precondition fails, or null if it holds.
-    private static @Nullable String preconditionFailure(@Nullable Entry present, Precondition when) {
+    private static @Nullable String preconditionFailure(
+            @Nullable Entry present, Precondition when) {
         return switch (when) {
             case Precondition.Whatever _ -> null;
             case Precondition.Absent _ -> present == null ? null : "the entry exists";
@@ -351,14 +356,16 @@ final class KubernetesStore implements DistributedConfigStore {
     /// Sets the primary label once the lease is granted; clients find the primary by it. After an
     /// agent restart, the member may already be primary before the grant, and may not publish a new
     /// status for a long time.
-    private LeaseResult labelIfGranted(LeaseResult result, Deadline by) throws InterruptedException {
+    private LeaseResult labelIfGranted(LeaseResult result, Deadline by)
+            throws InterruptedException {
         if (result instanceof LeaseResult.Granted) {
             routing.label(true, by);
         }
         return result;
     }
 
-    static WriteResult toWriteResult(ObjectEdit.Result result, Function<KubeObject, Revision> revision) {
+    static WriteResult toWriteResult(
+            ObjectEdit.Result result, Function<KubeObject, Revision> revision) {
         return switch (result) {
             case ObjectEdit.Result.Done(KubeObject after, _) ->
                     new WriteResult.Applied(revision.apply(after));
@@ -380,13 +387,15 @@ final class KubernetesStore implements DistributedConfigStore {
                                 DcsKey.member(MemberName.of(pod.name())),
                                 Precondition.whatever(),
                                 by);
-                // A refusal is ignored: a Role for patronictl need not allow this, and the status is deleted with its pod anyway.
+                // A refusal is ignored: a Role for patronictl need not allow this, and the status
+                // is deleted with its pod anyway.
                 if (gone instanceof WriteResult.Unknown) {
                     return gone;
                 }
             }
         }
-        // Delete by name, because other objects have the cluster's labels too, such as the ConfigMap with its settings.
+        // Delete by name, because other objects have the cluster's labels too, such as the
+        // ConfigMap with its settings.
         Set<String> state =
                 Stream.of(DcsKey.Single.values()).map(layout::object).collect(Collectors.toSet());
         ObjectEdit.Result failed = objects.delete(state, by);

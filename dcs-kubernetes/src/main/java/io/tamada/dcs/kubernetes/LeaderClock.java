@@ -37,7 +37,8 @@ final class LeaderClock {
         return seen != null && left().isPositive() ? seen : null;
     }
 
-    /// Whether the leader is renewing on time. A renewal is expected after a third of the TTL, and is overdue after two fifths.
+    /// Whether the leader is renewing on time. A renewal is expected after a third of the TTL, and
+    /// is overdue after two fifths.
     synchronized boolean isFresh() {
         LeaderRecord record = seen;
         return record != null

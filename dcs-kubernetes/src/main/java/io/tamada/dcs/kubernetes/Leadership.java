@@ -34,7 +34,8 @@ final class Leadership {
     private final TimeSource time;
     private volatile @Nullable Held held;
 
-    /// The member for which this process acquired the lease; null after the release. Unlike the held lease, it stays set when the lease expires.
+    /// The member for which this process acquired the lease; null after the release. Unlike the
+    /// held lease, it stays set when the lease expires.
     private volatile @Nullable String claimant;
 
     /// The leader's client addresses; null while this member does not manage them.
@@ -105,7 +106,8 @@ final class Leadership {
                     if (leader != null
                             && !leader.leader().equals(self)
                             && request.mode() == LeaseRequest.Mode.IF_FREE) {
-                        return new ObjectEdit.Refuse("the leader lease is held by " + leader.leader());
+                        return new ObjectEdit.Refuse(
+                                "the leader lease is held by " + leader.leader());
                     }
                     LeaderRecord taken = LeaderRecord.taken(self, request.ttl(), time.wall(), now);
                     // Clear another leader's addresses until this member accepts writes. Keep this
@@ -113,7 +115,8 @@ final class Leadership {
                     // mode.
                     LeaderRecord last = LeaderRecord.of(now);
                     boolean ours = last != null && last.leader().equals(self);
-                    return ObjectEdit.Put.of(taken.annotations(), true).withEndpointSubsets(ours ? null : emptySubsets());
+                    return ObjectEdit.Put.of(taken.annotations(), true)
+                            .withEndpointSubsets(ours ? null : emptySubsets());
                 };
         return switch (objects.edit(object, editFunction, by)) {
             case ObjectEdit.Result.Done(KubeObject after, _) ->
@@ -196,7 +199,8 @@ final class Leadership {
         ObjectEdit.EditFunction editFunction =
                 found ->
                         found == null || !isOurs(found, now.record())
-                                ? new ObjectEdit.Refuse("this member no longer holds the leader lease")
+                                ? new ObjectEdit.Refuse(
+                                        "this member no longer holds the leader lease")
                                 : ObjectEdit.Put.of(Map.of(), true).withEndpointSubsets(wanted);
         addresses.reconcile(
                 object,
@@ -227,11 +231,13 @@ final class Leadership {
         ObjectEdit.EditFunction editFunction =
                 found ->
                         found == null || !isOurs(found, now.record())
-                                ? new ObjectEdit.Refuse("this member no longer holds the leader lease")
+                                ? new ObjectEdit.Refuse(
+                                        "this member no longer holds the leader lease")
                                 : ObjectEdit.Put.of(
                                                 Collections.singletonMap(LeaderRecord.LEADER, null),
                                                 true)
                                         .withEndpointSubsets(emptySubsets());
-        return KubernetesStore.toWriteResult(objects.edit(object, editFunction, by), _ -> new Revision("gone"));
+        return KubernetesStore.toWriteResult(
+                objects.edit(object, editFunction, by), _ -> new Revision("gone"));
     }
 }

@@ -56,7 +56,9 @@ record ObjectCache(long completeVersion, Map<String, KubeObject> objects) {
     ObjectCache withObject(KubeObject object) {
         KubeObject known = objects.get(object.name());
         boolean outdated =
-                known == null ? object.version() <= completeVersion : object.version() <= known.version();
+                known == null
+                        ? object.version() <= completeVersion
+                        : object.version() <= known.version();
         if (outdated) {
             return this;
         }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param leader its value for a primary
 /// @param follower its value for a standby
 /// @param standbyLeader its value for the leader of a standby cluster
-/// @param temporaryName a second label with the default role names, for migrating to another `name`; null
-///   for none
+/// @param temporaryName a second label with the default role names, for migrating to another
+///   `name`; null for none
 /// @param bootstrap labels that a pod has only while its data directory is being created
 record RoleLabels(
         String name,
@@ -42,7 +42,8 @@ record RoleLabels(
     ///   labeled as a standby, because it accepts no writes.
     Map<String, @Nullable String> of(MemberStatus member, boolean leads) {
         Map<String, @Nullable String> labels = new LinkedHashMap<>();
-        boolean isBootstrapping = member.knownState().filter(BOOTSTRAP_STATES::contains).isPresent();
+        boolean isBootstrapping =
+                member.knownState().filter(BOOTSTRAP_STATES::contains).isPresent();
         bootstrap.forEach((label, value) -> labels.put(label, isBootstrapping ? value : null));
         MemberRole role = member.knownRole().orElse(MemberRole.UNINITIALIZED);
         if (temporaryName != null) {
@@ -65,12 +66,16 @@ record RoleLabels(
         };
     }
 
-    private static @Nullable String defaultRoleName(MemberStatus member, MemberRole role, boolean leads) {
+    private static @Nullable String defaultRoleName(
+            MemberStatus member, MemberRole role, boolean leads) {
         if (leads && isLeading(role)) {
             return MemberRole.PRIMARY.text();
         }
-        // A standby that must not get clients has no role label, because a Service routes by the label alone if the pod has no readiness probe.
-        return member.isRunning() && !isLeading(role) && !member.isExcludedFromReads() ? role.text() : null;
+        // A standby that must not get clients has no role label, because a Service routes by the
+        // label alone if the pod has no readiness probe.
+        return member.isRunning() && !isLeading(role) && !member.isExcludedFromReads()
+                ? role.text()
+                : null;
     }
 
     /// True for a role that serves the leader's clients.

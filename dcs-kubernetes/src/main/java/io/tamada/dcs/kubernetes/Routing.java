@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the pod's role labels correct. An idle member publishes its status only once, so the labels are also checked between writes.
+/// Keeps the pod's role labels correct. An idle member publishes its status only once, so the
+/// labels are also checked between writes.
 final class Routing {
 
     private static final AlarmCode CODE =
@@ -51,7 +52,8 @@ final class Routing {
         published = status;
     }
 
-    /// Corrects the pod's labels. The labels of a primary are changed only when the lease has just been granted, because a primary without the lease may still serve clients in failsafe mode.
+    /// Corrects the pod's labels. The labels of a primary are changed only when the lease has just
+    /// been granted, because a primary without the lease may still serve clients in failsafe mode.
     void label(boolean leads, Deadline by) throws InterruptedException {
         MemberStatus status = published;
         if (status == null

@@ -40,7 +40,8 @@ class AnnotationLayoutTest {
     void objects_are_named_as_patroni_names_them() {
         assertThat(Stream.of(DcsKey.Single.values()).map(ENDPOINTS::object).distinct())
                 .containsExactlyInAnyOrder("demo", "demo-config", "demo-sync", "demo-failover");
-        assertThat(new AnnotationLayout("demo", false).object(DcsKey.Single.LEADER)).isEqualTo("demo-leader");
+        assertThat(new AnnotationLayout("demo", false).object(DcsKey.Single.LEADER))
+                .isEqualTo("demo-leader");
     }
 
     @Test
@@ -120,7 +121,8 @@ class AnnotationLayoutTest {
     @Test
     void an_entry_keeps_its_revision_while_others_in_its_object_change() {
         Entry before =
-                AnnotationLayout.entry(DcsKey.Single.CONFIG, object("demo-config", Map.of("config", "{}")));
+                AnnotationLayout.entry(
+                        DcsKey.Single.CONFIG, object("demo-config", Map.of("config", "{}")));
         Entry after =
                 AnnotationLayout.entry(
                         DcsKey.Single.CONFIG,

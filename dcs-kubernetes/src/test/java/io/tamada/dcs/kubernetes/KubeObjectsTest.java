@@ -176,8 +176,7 @@ class KubeObjectsTest {
     /// A server that comes up forbids everything until it knows its roles.
     @ParameterizedTest
     @ValueSource(ints = {500, 502, 503, 504})
-    void a_write_that_may_have_been_applied_is_not_reported_as_refused(int first)
-            throws Exception {
+    void a_write_that_may_have_been_applied_is_not_reported_as_refused(int first) throws Exception {
         server.says(asked ->
                 switch (asked) {
                     case "PATCH a" -> Reply.failure(first);
@@ -247,6 +246,7 @@ class KubeObjectsTest {
                         ? Reply.of(list(5, object("a", 5, "x")))
                         : Reply.failure(504));
         assertThat(objects.list(soon())).isNull();
-        assertThat(objects.delete(Set.of("a"), soon())).isInstanceOf(ObjectEdit.Result.Unknown.class);
+        assertThat(objects.delete(Set.of("a"), soon()))
+                .isInstanceOf(ObjectEdit.Result.Unknown.class);
     }
 }

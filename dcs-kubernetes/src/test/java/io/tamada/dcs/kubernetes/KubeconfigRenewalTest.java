@@ -106,10 +106,12 @@ class KubeconfigRenewalTest extends OnApiServer {
                         ConfigDocument.of(Map.of("labels", Map.of("application", "tamada"))));
         Map<String, String> environment = Map.of("KUBECONFIG", own.resolve("config").toString());
         return closing(
-                new KubernetesApi(settings, Credentials.of(settings, environment, own.resolve("no-pod"))));
+                new KubernetesApi(
+                        settings, Credentials.of(settings, environment, own.resolve("no-pod"))));
     }
 
     private static String ask(KubernetesApi api) throws InterruptedException {
-        return api.sendRequest(ApiRequest.get("default", "configmaps", "absent"), soon()).toString();
+        return api.sendRequest(ApiRequest.get("default", "configmaps", "absent"), soon())
+                .toString();
     }
 }

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Wrong permissions, tokens, objects and pods, on a real API server. Each is reported, nothing is overwritten, and no lease ends early.
+/// Wrong permissions, tokens, objects and pods, on a real API server. Each is reported, nothing is
+/// overwritten, and no lease ends early.
 class KubernetesAccessTest extends OnApiServer {
 
     private DistributedConfigStore open(TestNamespace namespace, @Nullable String member) {
@@ -297,8 +298,7 @@ rules:
     }
 
     @Test
-    void the_service_is_used_without_permission_to_look_up_the_api_servers()
-            throws Exception {
+    void the_service_is_used_without_permission_to_look_up_the_api_servers() throws Exception {
         TestNamespace namespace = namespace("a");
         DistributedConfigStore store =
                 closing(namespace.open("a", TTL, Map.of("bypass_api_service", true)));

@@ -91,7 +91,8 @@ class KubernetesApiTest {
             failing.says(_ -> Reply.failure(status).pausing(600));
             well.says(_ -> Reply.of("{}"));
 
-            assertThat(status(api.sendRequest(REQUEST, within(Duration.ofSeconds(30))))).isEqualTo(200);
+            assertThat(status(api.sendRequest(REQUEST, within(Duration.ofSeconds(30)))))
+                    .isEqualTo(200);
         }
     }
 
@@ -104,9 +105,11 @@ class KubernetesApiTest {
                 KubernetesApi api = service.bypassedFor(failing, well)) {
             failing.says(_ -> Reply.failure(500));
             well.says(_ -> Reply.of("{}"));
-            assertThat(status(api.sendRequest(write, within(Duration.ofSeconds(30))))).isEqualTo(500);
+            assertThat(status(api.sendRequest(write, within(Duration.ofSeconds(30)))))
+                    .isEqualTo(500);
 
-            assertThat(status(api.sendRequest(write, within(Duration.ofSeconds(30))))).isEqualTo(200);
+            assertThat(status(api.sendRequest(write, within(Duration.ofSeconds(30)))))
+                    .isEqualTo(200);
         }
     }
 
@@ -120,7 +123,8 @@ class KubernetesApiTest {
             failing.says(_ -> Reply.failure(401));
             well.says(_ -> Reply.of("{}"));
 
-            assertThat(status(api.sendRequest(write, within(Duration.ofSeconds(30))))).isEqualTo(200);
+            assertThat(status(api.sendRequest(write, within(Duration.ofSeconds(30)))))
+                    .isEqualTo(200);
         }
     }
 
@@ -141,7 +145,8 @@ class KubernetesApiTest {
                 KubernetesApi api = service.bypassedFor(one, two)) {
             List.of(service, one, two).forEach(server -> server.says(onlyTheFirstIsAnswered));
 
-            assertThat(status(api.sendRequest(REQUEST, within(Duration.ofSeconds(30))))).isEqualTo(200);
+            assertThat(status(api.sendRequest(REQUEST, within(Duration.ofSeconds(30)))))
+                    .isEqualTo(200);
         }
     }
 

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A real API server that sometimes responds that it is busy, or that a watch's resource version is too old.
+/// A real API server that sometimes responds that it is busy, or that a watch's resource version is
+/// too old.
 class KubernetesFaultsTest extends OnApiServer {
 
     private ApiDouble api(String host) throws Exception {

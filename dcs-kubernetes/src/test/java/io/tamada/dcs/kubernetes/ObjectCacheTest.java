@@ -39,7 +39,8 @@ class ObjectCacheTest {
 
     @Test
     void our_own_write_is_newer_than_a_list_made_before_it() {
-        ObjectCache cache = of(5, object("a", 3)).withObject(object("a", 8)).withObject(object("b", 9));
+        ObjectCache cache =
+                of(5, object("a", 3)).withObject(object("a", 8)).withObject(object("b", 9));
         assertThat(versions(cache.withList(7, List.of(object("a", 3)))))
                 .isEqualTo(Map.of("a", 8L, "b", 9L));
     }
@@ -53,7 +54,8 @@ class ObjectCacheTest {
 
     @Test
     void a_late_response_does_not_restore_a_deleted_object() {
-        ObjectCache cache = of(5, object("a", 3)).deleted(object("a", 9)).withObject(object("a", 8));
+        ObjectCache cache =
+                of(5, object("a", 3)).deleted(object("a", 9)).withObject(object("a", 8));
         assertThat(cache.objects()).isEmpty();
         assertThat(versions(cache.withObject(object("a", 10)))).isEqualTo(Map.of("a", 10L));
     }

@@ -154,7 +154,8 @@ class PatroniRoleTest extends OnApiServer {
 
     /// The annotation would keep the leader's address from the EndpointSlices.
     @Test
-    void all_endpoints_but_the_leaders_are_protected_from_the_endpoints_controller() throws Exception {
+    void all_endpoints_but_the_leaders_are_protected_from_the_endpoints_controller()
+            throws Exception {
         TestNamespace namespace = restricted(TestNamespace.Mode.ENDPOINTS);
 
         populate(closing(namespace.open("a")));

@@ -53,7 +53,8 @@ class RenewedAuthoritiesTest {
 
     @Test
     @Tag("slow")
-    void a_renewed_ca_certificate_takes_effect_without_a_restart(@TempDir Path folder) throws Exception {
+    void a_renewed_ca_certificate_takes_effect_without_a_restart(@TempDir Path folder)
+            throws Exception {
         Certificates before = Certificates.authority(folder.resolve("before"));
         Certificates now = Certificates.authority(folder.resolve("now"));
         Path account = Files.createDirectory(folder.resolve("account"));
@@ -69,7 +70,8 @@ class RenewedAuthoritiesTest {
                         "127.0.0.1",
                         "KUBERNETES_SERVICE_PORT",
                         Integer.toString(server.getAddress().getPort()));
-        try (KubernetesApi api = new KubernetesApi(settings, Credentials.of(settings, environment, account))) {
+        try (KubernetesApi api =
+                new KubernetesApi(settings, Credentials.of(settings, environment, account))) {
             // A refusal takes the whole deadline, and a JVM's first handshake can take longer.
             Eventually.await(
                     "a handshake is refused",

@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A separate namespace on a real API server. The cluster has only the permissions that the manifests grant, and its pods run no containers.
+/// A separate namespace on a real API server. The cluster has only the permissions that the
+/// manifests grant, and its pods run no containers.
 record TestNamespace(KubernetesServer server, String name, Mode mode, Path account) {
 
     static final TimeSource TIME = new SystemTime();

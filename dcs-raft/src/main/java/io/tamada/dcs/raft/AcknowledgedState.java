@@ -11,9 +11,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/// Records the last log index, the vote and the snapshot that a node has stored, so that lost data is detected at the next start. Without this record, a log that was deleted or truncated looks like one that never had those entries.
+/// Records the last log index, the vote and the snapshot that a node has stored, so that lost data
+/// is detected at the next start. Without this record, a log that was deleted or truncated looks
+/// like one that never had those entries.
 ///
-/// The record may lag behind the data, but is never ahead of it. It is advanced after the data is on disk, without an fsync of its own, and is lowered and synced before data is removed. A missing or damaged record, as in the directory of an earlier release, is treated as empty. This class is thread-safe.
+/// The record may lag behind the data, but is never ahead of it. It is advanced after the data is
+/// on disk, without an fsync of its own, and is lowered and synced before data is removed. A
+/// missing or damaged record, as in the directory of an earlier release, is treated as empty. This
+/// class is thread-safe.
 final class AcknowledgedState implements SegmentLog.LastIndexListener {
     private static final int BODY = 8 + 8 + 4 + 8 + 4 + 1;
 
@@ -43,7 +48,8 @@ final class AcknowledgedState implements SegmentLog.LastIndexListener {
 
     /// The identity of a stored snapshot.
     ///
-    /// @param checksum the checksum of the library's snapshot metadata file, which contains none itself
+    /// @param checksum the checksum of the library's snapshot metadata file, which contains none
+    ///   itself
     record Snapshot(long index, int checksum) {
         static final Snapshot NONE = new Snapshot(0, 0);
     }
@@ -78,7 +84,8 @@ final class AcknowledgedState implements SegmentLog.LastIndexListener {
         return snapshot;
     }
 
-    /// Whether the node may have lost entries or votes that it acknowledged, and has not caught up yet.
+    /// Whether the node may have lost entries or votes that it acknowledged, and has not caught up
+    /// yet.
     synchronized boolean isJoining() {
         return joining;
     }
@@ -126,7 +133,8 @@ final class AcknowledgedState implements SegmentLog.LastIndexListener {
         }
     }
 
-    /// Overwrites the file in place. This needs no free disk space, and the write stays within one sector.
+    /// Overwrites the file in place. This needs no free disk space, and the write stays within one
+    /// sector.
     private void write(boolean durably) throws IOException {
         ByteBuffer out = ByteBuffer.allocate(BODY + Integer.BYTES);
         out.putLong(index).putLong(vote.term()).putInt(vote.candidate());

@@ -58,7 +58,8 @@ final class ChangeLog {
         }
     }
 
-    /// Waits for a change after a revision. Returns at once if that revision is ahead of this log, which means that it comes from an earlier Raft group.
+    /// Waits for a change after a revision. Returns at once if that revision is ahead of this log,
+    /// which means that it comes from an earlier Raft group.
     ///
     /// @return null if this node is not the leader
     RaftReply.@Nullable Changes await(long since, int millis) throws InterruptedException {

@@ -34,7 +34,8 @@ final class DataCheck {
                     "the log ends at entry %d, but this node has stored entry %d"
                             .formatted(last, acknowledged.index()));
         }
-        // Earlier releases did not record the last index. A node learns its group's ID from the log, though, so a known ID proves that there was a log.
+        // Earlier releases did not record the last index. A node learns its group's ID from the
+        // log, though, so a known ID proves that there was a log.
         if (log.last() == 0 && !directory.isJoining() && directory.groupId().isKnown()) {
             throw new IOException("the log is missing");
         }
@@ -73,11 +74,13 @@ final class DataCheck {
         return found.index();
     }
 
-    /// Returns the index and checksum of a complete snapshot, to be recorded in [AcknowledgedState].
+    /// Returns the index and checksum of a complete snapshot, to be recorded in
+    /// [AcknowledgedState].
     static AcknowledgedState.Snapshot identify(Path snapshot) throws IOException {
         return new AcknowledgedState.Snapshot(
                 SnapshotFile.index(snapshot),
-                AcknowledgedState.checksum(InputReader.storedBytes(snapshot.resolve(SNAPSHOT_META))));
+                AcknowledgedState.checksum(
+                        InputReader.storedBytes(snapshot.resolve(SNAPSHOT_META))));
     }
 
     private static AcknowledgedState.Vote vote(Path file) throws IOException {
@@ -93,7 +96,9 @@ final class DataCheck {
         return AcknowledgedState.Vote.of(stored.getTerm(), candidate);
     }
 
-    /// Reads a protobuf file of the consensus library: a type name and a message, each preceded by its length. The library's own reader is not used, because it allocates as much memory as a damaged length specifies.
+    /// Reads a protobuf file of the consensus library: a type name and a message, each preceded by
+    /// its length. The library's own reader is not used, because it allocates as much memory as a
+    /// damaged length specifies.
     private static byte[] message(Path file, String type) throws IOException {
         byte[] bytes = InputReader.storedBytes(file);
         byte[] name = type.getBytes(StandardCharsets.US_ASCII);

@@ -27,14 +27,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the Raft leader and sends requests to it.
 ///
-/// A request that certainly was not processed is retried until the deadline, on the reported leader or the next node. A request that may have been processed is retried only if a duplicate is harmless.
+/// A request that certainly was not processed is retried until the deadline, on the reported leader
+/// or the next node. A request that may have been processed is retried only if a duplicate is
+/// harmless.
 ///
-/// While the leader is unreachable from here, a node that can reach it forwards the requests. That node forwards only to its leader, so there is at most one hop.
+/// While the leader is unreachable from here, a node that can reach it forwards the requests. That
+/// node forwards only to its leader, so there is at most one hop.
 final class GroupClient implements RaftRequestSender {
 
     private static final int PAUSE_MILLIS = 25;
 
-    /// The shortest timeout whose expiry marks a node as unreachable. A shorter one may expire only because the caller's deadline was near.
+    /// The shortest timeout whose expiry marks a node as unreachable. A shorter one may expire only
+    /// because the caller's deadline was near.
     private static final int CONCLUSIVE_MILLIS = 1_000;
 
     private final Caller caller;
@@ -87,7 +91,8 @@ final class GroupClient implements RaftRequestSender {
     @Override
     public RaftReply send(RaftRequest request, Deadline by) throws InterruptedException {
         String problem = "deadline expired before the request was sent";
-        // Check for an interrupt here, because a request that is answered without waiting would not notice it.
+        // Check for an interrupt here, because a request that is answered without waiting would not
+        // notice it.
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -136,7 +141,8 @@ final class GroupClient implements RaftRequestSender {
         return new RaftReply.Failed("DCS unreachable: " + problem);
     }
 
-    /// Returns the route to try after a redirect, or null if the redirect is of no use and another node must be tried.
+    /// Returns the route to try after a redirect, or null if the redirect is of no use and another
+    /// node must be tried.
     private @Nullable Route routeAfter(Route tried, RaftReply.NotLeader redirect) {
         Address leader = redirect.leader();
         if (leader == null || leader.equals(tried.to()) || !tried.isDirect()) {
@@ -192,7 +198,8 @@ final class GroupClient implements RaftRequestSender {
     }
 
     /// Sends a request to one node, without retries.
-    @Nullable RaftReply sendToNode(Address node, RaftRequest request, int millis) throws InterruptedException {
+    @Nullable RaftReply sendToNode(Address node, RaftRequest request, int millis)
+            throws InterruptedException {
         return remote(new Route(node), request, millis).reply;
     }
 
@@ -202,7 +209,8 @@ final class GroupClient implements RaftRequestSender {
         Map<Address, Optional<RaftReply>> replies = new LinkedHashMap<>();
         for (Address node : nodes) {
             if (!node.equals(self)) {
-                replies.put(node, Optional.ofNullable(sendToNode(node, request, millis(request, by))));
+                replies.put(
+                        node, Optional.ofNullable(sendToNode(node, request, millis(request, by))));
             }
         }
         return replies;
@@ -244,7 +252,9 @@ final class GroupClient implements RaftRequestSender {
         }
     }
 
-    /// Fails the requests that are waiting for the previous leader, so that they need not time out. A request that cannot be repeated may still succeed, so it keeps waiting until a new leader is known.
+    /// Fails the requests that are waiting for the previous leader, so that they need not time out.
+    /// A request that cannot be repeated may still succeed, so it keeps waiting until a new leader
+    /// is known.
     void leaderChanged() {
         Address leader = handler == null ? null : handler.leader();
         Address before = leader == null ? lastLeader.get() : lastLeader.getAndSet(leader);
@@ -268,7 +278,8 @@ final class GroupClient implements RaftRequestSender {
         }
     }
 
-    private Attempt remote(Route route, RaftRequest request, int millis) throws InterruptedException {
+    private Attempt remote(Route route, RaftRequest request, int millis)
+            throws InterruptedException {
         Address to = route.to();
         CompletableFuture<Attempt> done = new CompletableFuture<>();
         if (request.repeatable()) {
@@ -297,7 +308,9 @@ final class GroupClient implements RaftRequestSender {
 
                     @Override
                     public void failed(boolean sent, boolean timedOut, String problem) {
-                        // Some failures do not prove that the node is unreachable: a lost connection may be replaced at once, and a forwarding node may be waiting for its leader. Probe the node in those cases.
+                        // Some failures do not prove that the node is unreachable: a lost
+                        // connection may be replaced at once, and a forwarding node may be waiting
+                        // for its leader. Probe the node in those cases.
                         if (timedOut ? route.isDirect() && millis >= CONCLUSIVE_MILLIS : !sent) {
                             links.record(to, false);
                         } else {

@@ -16,22 +16,26 @@ import java.util.stream.Collectors;
 
 /// Decides whether a node without data joins an existing group or forms a new one.
 ///
-/// A partner that rejects the connection or does not respond may hold the cluster's state. Forming a new group beside it would initialize a second, empty database.
+/// A partner that rejects the connection or does not respond may hold the cluster's state. Forming
+/// a new group beside it would initialize a second, empty database.
 final class GroupFormation {
     private static final System.Logger LOG = System.getLogger(GroupFormation.class.getName());
     private static final int STATUS_TIMEOUT_MILLIS = 1_000;
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /// The interval between reports of missing partners, and the delay before the first. Nodes that are started together find each other within this time.
+    /// The interval between reports of missing partners, and the delay before the first. Nodes that
+    /// are started together find each other within this time.
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
 
-    /// How long missing partners are only a note and not an alarm. It allows an operator to start the hosts of a new cluster one by one.
+    /// How long missing partners are only a note and not an alarm. It allows an operator to start
+    /// the hosts of a new cluster one by one.
     private static final Duration FIRST_START_GRACE = Duration.ofMinutes(10);
 
     /// Which nodes must confirm that they have no log before a new group is formed.
     enum Quorum {
         ALL,
-        /// A majority is enough, provided that the other nodes are down. This is for a member that has the cluster's PostgreSQL data.
+        /// A majority is enough, provided that the other nodes are down. This is for a member that
+        /// has the cluster's PostgreSQL data.
         MAJORITY
     }
 
@@ -64,7 +68,11 @@ final class GroupFormation {
                 List<Address> unknown = new ArrayList<>();
                 boolean majoritySuffices = quorum == Quorum.MAJORITY;
                 for (Address partner : partners) {
-                    if (!(node.client().sendToNode(partner, new RaftRequest.Census(), STATUS_TIMEOUT_MILLIS)
+                    if (!(node.client()
+                                    .sendToNode(
+                                            partner,
+                                            new RaftRequest.Census(),
+                                            STATUS_TIMEOUT_MILLIS)
                             instanceof RaftReply.Census census)) {
                         unknown.add(partner);
                     } else if (census.hasLog()) {
@@ -80,7 +88,8 @@ final class GroupFormation {
                     return Optional.empty();
                 }
                 if (report.hasPassed()) {
-                    // A partner that is up but rejects this node needs an operator at once, because waiting will not help.
+                    // A partner that is up but rejects this node needs an operator at once, because
+                    // waiting will not help.
                     report(
                             unknown,
                             firstStart.hasPassed()

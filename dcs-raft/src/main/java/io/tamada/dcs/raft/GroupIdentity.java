@@ -18,7 +18,8 @@ import java.util.Optional;
 /// until a leader makes contact.
 final class GroupIdentity {
 
-    /// The key that holds the ID. It is outside every cluster's prefix, because those start with a slash.
+    /// The key that holds the ID. It is outside every cluster's prefix, because those start with a
+    /// slash.
     static final String KEY = "raft-group-id";
 
     private static final System.Logger LOG = System.getLogger(GroupIdentity.class.getName());
@@ -44,7 +45,8 @@ final class GroupIdentity {
         this.time = time;
     }
 
-    /// Presents the ID from the node's data in handshakes. A snapshot taken by an older version can contain the ID even if the directory has no copy.
+    /// Presents the ID from the node's data in handshakes. A snapshot taken by an older version can
+    /// contain the ID even if the directory has no copy.
     void restore() {
         network.setGroup(applied().orElseGet(directory::groupId));
     }
@@ -71,7 +73,8 @@ final class GroupIdentity {
                 new Command.Put(
                         KEY, GroupId.random().toString(), new Command.Condition.Absent(), 0);
         RaftRequest proposal = new RaftRequest.Propose(CommandCodec.bytes(put), true);
-        while (!(group.send(proposal, Deadline.after(time, TIMEOUT)) instanceof RaftReply.Decided)) {
+        while (!(group.send(proposal, Deadline.after(time, TIMEOUT))
+                instanceof RaftReply.Decided)) {
             Thread.sleep(POLL_INTERVAL);
         }
     }

@@ -20,7 +20,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Makes a node join a new Raft group that has replaced its own, because the new group needs its vote.
+/// Makes a node join a new Raft group that has replaced its own, because the new group needs its
+/// vote.
 ///
 /// All of these conditions must hold:
 ///
@@ -101,7 +102,8 @@ final class GroupReplacement {
         }
     }
 
-    /// Returns the ID of the group that has replaced this node's group, or empty if there is no proof of one.
+    /// Returns the ID of the group that has replaced this node's group, or empty if there is no
+    /// proof of one.
     Optional<GroupId> successor() throws InterruptedException {
         List<Address> voters = node.voters().orElse(null);
         if (voters == null) {
@@ -137,7 +139,8 @@ final class GroupReplacement {
         return of.stream().filter(nodes::contains).count() > of.size() / 2;
     }
 
-    /// Whether the other group's leader lists this node as a voter. Only a leader that a majority has confirmed answers this request.
+    /// Whether the other group's leader lists this node as a voter. Only a leader that a majority
+    /// has confirmed answers this request.
     private boolean leaderListsThisNode(Set<Address> nodes) throws InterruptedException {
         String self = node.self().toString();
         try (Caller caller =

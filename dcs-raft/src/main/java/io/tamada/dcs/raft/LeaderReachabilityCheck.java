@@ -9,16 +9,21 @@ import org.jspecify.annotations.Nullable;
 
 /// Transfers the Raft leadership if the other voters cannot connect to the leader.
 ///
-/// The leader sends heartbeats over connections that it opened itself. Behind a firewall that blocks incoming connections, it would stay the leader but serve no other member. It hands over only to a voter that can reach a majority, because a failed transfer would interrupt its own member too.
+/// The leader sends heartbeats over connections that it opened itself. Behind a firewall that
+/// blocks incoming connections, it would stay the leader but serve no other member. It hands over
+/// only to a voter that can reach a majority, because a failed transfer would interrupt its own
+/// member too.
 final class LeaderReachabilityCheck {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    private static final System.Logger LOG = System.getLogger(LeaderReachabilityCheck.class.getName());
+    private static final System.Logger LOG =
+            System.getLogger(LeaderReachabilityCheck.class.getName());
     private static final int TIMEOUT_MILLIS = 1_000;
 
     private final RaftNode node;
 
-    /// Whether the previous check found this node unreachable. Asking a voter makes it probe again, so only its second report is current.
+    /// Whether the previous check found this node unreachable. Asking a voter makes it probe again,
+    /// so only its second report is current.
     private boolean wasUnreachable;
 
     LeaderReachabilityCheck(RaftNode node) {
@@ -42,7 +47,8 @@ final class LeaderReachabilityCheck {
         return INTERVAL;
     }
 
-    /// Returns a voter that can reach a majority. Returns null if there is none, or if some voter can reach this node and can therefore forward the requests of the others.
+    /// Returns a voter that can reach a majority. Returns null if there is none, or if some voter
+    /// can reach this node and can therefore forward the requests of the others.
     private @Nullable Address successor() throws InterruptedException {
         List<Address> voters = node.voters().orElse(List.of());
         Map<Address, List<Address>> unreachableFrom = new LinkedHashMap<>();

@@ -21,7 +21,8 @@ final class LibraryLogging {
         if (LIBRARY.getLevel() == null) {
             LIBRARY.setLevel(Level.OFF);
         }
-        // Suppress protobuf's warning about old generated code. It concerns untrusted input, and only messages from authenticated members are parsed here.
+        // Suppress protobuf's warning about old generated code. It concerns untrusted input, and
+        // only messages from authenticated members are parsed here.
         if (System.getProperty(OLD_CODE_WARNING) == null) {
             System.setProperty(OLD_CODE_WARNING, "true");
         }

@@ -15,7 +15,8 @@ final class LibrarySignal {
 
     private LibrarySignal() {}
 
-    /// Initializes the library's node class, and then restores the previous signal handler. Uses reflection, because the compiler warns about `sun.misc.Signal`.
+    /// Initializes the library's node class, and then restores the previous signal handler. Uses
+    /// reflection, because the compiler warns about `sun.misc.Signal`.
     static synchronized void keepHandler() {
         if (loaded) {
             return;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// A node without data first queries the others. If one of them has a log, the group exists, and
 /// this node is new or has lost its data. It starts without a member list, does not vote
 /// ([VoteGate]), and requests to be added. It votes once it has applied everything that was
-/// committed when the leader responded. If none has a log, they form a new group ([GroupFormation]).
+/// committed when the leader responded. If none has a log, they form a new group
+/// ([GroupFormation]).
 ///
 /// A node with damaged data moves it aside once the others have elected a leader without it,
 /// because that leader has every acknowledged entry. It then joins like a node that has lost its
@@ -133,7 +134,9 @@ final class Membership implements AutoCloseable {
         }
     }
 
-    /// Rejoins the group if this node has been removed from it. A node that was removed while it was disconnected is not notified, so it checks the list of voters whenever it knows no leader.
+    /// Rejoins the group if this node has been removed from it. A node that was removed while it
+    /// was disconnected is not notified, so it checks the list of voters whenever it knows no
+    /// leader.
     private void rejoinWhenRemoved() throws InterruptedException {
         while (true) {
             Thread.sleep(CHECK_INTERVAL);
@@ -156,7 +159,9 @@ final class Membership implements AutoCloseable {
     private long join() throws InterruptedException {
         while (true) {
             RaftReply reply =
-                    client.send(new RaftRequest.Join(node.self()), Deadline.after(time, REQUEST_TIMEOUT));
+                    client.send(
+                            new RaftRequest.Join(node.self()),
+                            Deadline.after(time, REQUEST_TIMEOUT));
             if (reply instanceof RaftReply.Joined(long index)) {
                 return index;
             }

@@ -19,10 +19,13 @@ final class NodeOptionsFactory {
     private static final int SEGMENT_BYTES = 1 << 20;
     private static final int QUEUE = 1024;
 
-    /// The size at which the leader stops adding entries to a message. A message can exceed it by one entry.
+    /// The size at which the leader stops adding entries to a message. A message can exceed it by
+    /// one entry.
     private static final int MESSAGE_BYTES = 128 << 10;
 
-    /// The maximum number of unanswered messages to one voter. The leader keeps two copies of each on its heap, so this and the message size limit the memory used for a voter that is far behind.
+    /// The maximum number of unanswered messages to one voter. The leader keeps two copies of each
+    /// on its heap, so this and the message size limit the memory used for a voter that is far
+    /// behind.
     private static final int MESSAGES_IN_FLIGHT = 3;
 
     /// How often the library checks for reads that it failed to complete. It takes this interval

@@ -28,7 +28,8 @@ record RaftConnection(RaftRequestSender client, Runnable release, Context contex
 
     @Override
     public Listing clusters(Deadline by) throws InterruptedException {
-        RaftReply reply = client.send(new RaftRequest.Range(KeyPaths.prefixOf(context.namespace())), by);
+        RaftReply reply =
+                client.send(new RaftRequest.Range(KeyPaths.prefixOf(context.namespace())), by);
         if (reply instanceof RaftReply.Entries(var entries)) {
             return new Listing.Seen(
                     entries.stream()

@@ -77,7 +77,9 @@ final class RaftDirectory implements AutoCloseable {
         }
     }
 
-    /// Restricts the directory to its owner. The library creates its files with the umask, so the directory's mode is their only protection, and a copied or restored directory may have a wider one.
+    /// Restricts the directory to its owner. The library creates its files with the umask, so the
+    /// directory's mode is their only protection, and a copied or restored directory may have a
+    /// wider one.
     private static void restrictToOwner(Path directory) {
         try {
             var permissions = Files.getPosixFilePermissions(directory);
@@ -85,7 +87,8 @@ final class RaftDirectory implements AutoCloseable {
                 Files.setPosixFilePermissions(directory, permissions);
             }
         } catch (IOException _) {
-            // The directory belongs to another user, or its file system does not support permissions.
+            // The directory belongs to another user, or its file system does not support
+            // permissions.
         }
     }
 
@@ -281,12 +284,14 @@ final class RaftDirectory implements AutoCloseable {
         return directory.resolve("joining");
     }
 
-    /// Returns the ID of the group that the data belongs to. If the file is missing or torn, the result is [GroupId#NONE], and the file is later written again from the log.
+    /// Returns the ID of the group that the data belongs to. If the file is missing or torn, the
+    /// result is [GroupId#NONE], and the file is later written again from the log.
     GroupId groupId() {
         return isSuperseded() ? GroupId.NONE : idIn(groupIdFile());
     }
 
-    /// Reads the start of a file that holds one short line. A damaged file may be large, so the rest is not read.
+    /// Reads the start of a file that holds one short line. A damaged file may be large, so the
+    /// rest is not read.
     private static String head(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return new String(in.readNBytes(HEAD_BYTES), StandardCharsets.US_ASCII);

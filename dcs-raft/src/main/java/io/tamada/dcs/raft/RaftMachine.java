@@ -12,10 +12,10 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.tamada.dcs.raft.machine.CommandCodec;
+import io.tamada.dcs.raft.machine.CommandOutcome;
 import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.machine.KvMachine;
 import io.tamada.dcs.raft.machine.LogClock;
-import io.tamada.dcs.raft.machine.CommandOutcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Peers;
 import io.tamada.ha.model.internal.Errors;
@@ -199,7 +199,8 @@ final class RaftMachine extends StateMachineAdapter {
         listener.broken(String.valueOf(error.getStatus()));
     }
 
-    /// Saves a snapshot. The state is serialized without a lock, because only this thread changes it. The file is written on another thread, so that commands do not wait for the disk.
+    /// Saves a snapshot. The state is serialized without a lock, because only this thread changes
+    /// it. The file is written on another thread, so that commands do not wait for the disk.
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
         byte[] state = CommandCodec.toBytes(machine::save);

@@ -54,14 +54,16 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     /// The number of entries between two snapshots. It limits the time that a start takes.
     private static final int SNAPSHOT_EVERY = 4096;
 
-    /// The log size above which every change triggers a snapshot. Two snapshots are needed to shorten the log, because the library discards only the entries before the previous one.
+    /// The log size above which every change triggers a snapshot. Two snapshots are needed to
+    /// shorten the log, because the library discards only the entries before the previous one.
     private static final long LOG_BYTES_MAX = 4 << 20;
 
     private static final AlarmCode NOT_VOTING =
             AlarmCode.warning("dcs_voter_without_data", "Voter has no data")
                     .after(Duration.ofMinutes(1));
 
-    /// How long a node may wait for its group's data before that is reported. Joining a healthy group takes less.
+    /// How long a node may wait for its group's data before that is reported. Joining a healthy
+    /// group takes less.
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
     private static final Duration FIRST_CHECK = Duration.ofSeconds(5);
@@ -259,7 +261,8 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                         + "this node will copy the data from the other nodes once they have a majority without it");
     }
 
-    /// Returns an alarm if this node has been waiting too long for its group's data. Otherwise returns the problems of its membership and connections.
+    /// Returns an alarm if this node has been waiting too long for its group's data. Otherwise
+    /// returns the problems of its membership and connections.
     List<Finding> problems() {
         if (canVote() || (damage == null && !directory.isJoining()) || !catchUp.hasPassed()) {
             return Stream.concat(membership.problems().stream(), links.problems().stream())

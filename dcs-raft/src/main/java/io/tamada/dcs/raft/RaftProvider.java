@@ -93,7 +93,8 @@ public final class RaftProvider implements DcsProvider {
 
     /// Opens the DCS as a Raft node or as a client.
     ///
-    /// @param hasClusterData whether the member has or is restoring the cluster's PostgreSQL data. It is false for a program that opens a node only to vote, and never writes a key
+    /// @param hasClusterData whether the member has or is restoring the cluster's PostgreSQL data.
+    ///   It is false for a program that opens a node only to vote, and never writes a key
     private static DistributedConfigStore open(
             Context context, GroupFormation.Quorum quorum, boolean hasClusterData) {
         KeyPaths paths = KeyPaths.of(context.namespace(), context.scope(), context.group());

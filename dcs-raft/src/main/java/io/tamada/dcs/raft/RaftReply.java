@@ -1,8 +1,8 @@
 package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.machine.CommandCodec;
-import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.machine.CommandOutcome;
+import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.machine.Texts;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.StoreServers;
@@ -51,7 +51,8 @@ sealed interface RaftReply {
 
     /// Names the member that runs a node.
     ///
-    /// @param memberKey the absolute path of the member's key if it has or is restoring the cluster's PostgreSQL data; otherwise empty
+    /// @param memberKey the absolute path of the member's key if it has or is restoring the
+    ///   cluster's PostgreSQL data; otherwise empty
     record Host(String memberKey) implements RaftReply {}
 
     /// The voters according to the responding leader.

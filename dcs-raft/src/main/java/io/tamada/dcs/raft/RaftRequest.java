@@ -52,7 +52,8 @@ sealed interface RaftRequest {
         }
     }
 
-    /// Asks a node which member runs it, if that member has or is restoring the cluster's PostgreSQL data.
+    /// Asks a node which member runs it, if that member has or is restoring the cluster's
+    /// PostgreSQL data.
     record Host() implements RaftRequest {
         @Override
         public boolean repeatable() {
@@ -84,7 +85,8 @@ sealed interface RaftRequest {
 
     int VERSION = 1;
 
-    /// The byte that precedes the type of a request that is to be forwarded. It is sent only to a node that has offered to forward, because older versions do not understand it.
+    /// The byte that precedes the type of a request that is to be forwarded. It is sent only to a
+    /// node that has offered to forward, because older versions do not understand it.
     int FORWARD = 8;
 
     static byte[] bytes(RaftRequest request, int millis) {

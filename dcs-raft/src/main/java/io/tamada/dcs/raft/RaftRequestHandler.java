@@ -8,8 +8,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.tamada.dcs.raft.machine.CommandCodec;
-import io.tamada.dcs.raft.machine.LogClock;
 import io.tamada.dcs.raft.machine.CommandOutcome;
+import io.tamada.dcs.raft.machine.LogClock;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Peers;
 import io.tamada.ha.dcs.StoreServers;
@@ -101,14 +101,16 @@ final class RaftRequestHandler {
         return machine.leader();
     }
 
-    private RaftReply propose(Node localNode, LogClock.Leadership leadership, byte[] command, int millis)
+    private RaftReply propose(
+            Node localNode, LogClock.Leadership leadership, byte[] command, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
         String wrong = problemOf(command);
         if (wrong != null) {
             return new RaftReply.Failed(wrong);
         }
         RaftMachine.Proposal proposal = new RaftMachine.Proposal();
-        // Passing the term makes the library reject the entry if leadership was lost and regained since it was stamped; see LogClock.
+        // Passing the term makes the library reject the entry if leadership was lost and regained
+        // since it was stamped; see LogClock.
         localNode.apply(
                 new Task(
                         CommandCodec.stamped(leadership.stamp(), command),
@@ -192,7 +194,8 @@ final class RaftRequestHandler {
 
     /// Removes only an unreachable voter. The leader is in contact with a majority, so the
     /// remaining voters still have one.
-    private RaftReply remove(Node localNode, LogClock.Leadership leadership, Address who, int millis)
+    private RaftReply remove(
+            Node localNode, LogClock.Leadership leadership, Address who, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
         PeerId peer = Peers.of(who);
         if (localNode.listAlivePeers().contains(peer)) {

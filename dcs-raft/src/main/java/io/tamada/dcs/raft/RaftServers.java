@@ -1,8 +1,8 @@
 package io.tamada.dcs.raft;
 
 import io.tamada.dcs.KeyPaths;
-import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.machine.CommandOutcome;
+import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.StoreServers;
@@ -19,7 +19,10 @@ import java.util.TreeMap;
 /// Lists and removes the voters of the group, through its leader.
 record RaftServers(RaftRequestSender client, KeyPaths paths) implements StoreServers {
 
-    /// The prefix of the keys that record which member runs each voter. The voter's address follows the prefix, and the value is the path of the member key. Such a key outlives the member key, so that a lost member can be removed together with its voter. It is outside every cluster's prefix, because those start with a slash.
+    /// The prefix of the keys that record which member runs each voter. The voter's address follows
+    /// the prefix, and the value is the path of the member key. Such a key outlives the member key,
+    /// so that a lost member can be removed together with its voter. It is outside every cluster's
+    /// prefix, because those start with a slash.
     static final String OWNER_KEY_PREFIX = "raft-owner/";
 
     @Override
@@ -41,7 +44,8 @@ record RaftServers(RaftRequestSender client, KeyPaths paths) implements StoreSer
         return switch (client.send(new RaftRequest.Remove(Address.parse(address)), by)) {
             case RaftReply.Decided(CommandOutcome.Applied(long index)) ->
                     new WriteResult.Applied(Revision.of(index));
-            case RaftReply.Decided(CommandOutcome.Refused(String reason)) -> new WriteResult.Refused(reason);
+            case RaftReply.Decided(CommandOutcome.Refused(String reason)) ->
+                    new WriteResult.Refused(reason);
             case RaftReply.Failed(String problem) -> new WriteResult.Unknown(problem);
             default -> new WriteResult.Unknown("unexpected response type");
         };

@@ -1,8 +1,8 @@
 package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.wire.Address;
-import io.tamada.dcs.raft.wire.GroupSecret;
 import io.tamada.dcs.raft.wire.ConnectionSecurity;
+import io.tamada.dcs.raft.wire.GroupSecret;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
 import io.tamada.ha.model.ConfigDocument;
@@ -153,7 +153,8 @@ record RaftSettings(
     /// @param election the election timeout, to which a random part of `jitter` is added
     /// @param heartbeat the interval between leader heartbeats
     /// @param connection the request timeout
-    /// @param isConfigured whether any timing setting is configured; otherwise these are the fastest values, and [HeartbeatTiming] scales them up
+    /// @param isConfigured whether any timing setting is configured; otherwise these are the
+    ///   fastest values, and [HeartbeatTiming] scales them up
     record Timing(
             Duration election,
             Duration jitter,
@@ -161,7 +162,9 @@ record RaftSettings(
             Duration connection,
             boolean isConfigured) {
 
-        /// Returns the number of heartbeats per election timeout, which is how the library takes the interval. It must not be rounded down to two: a lost connection costs one heartbeat, and the next would arrive too late.
+        /// Returns the number of heartbeats per election timeout, which is how the library takes
+        /// the interval. It must not be rounded down to two: a lost connection costs one heartbeat,
+        /// and the next would arrive too late.
         int heartbeatsPerElection() {
             return Math.max(1, Math.round((float) election.toMillis() / heartbeat.toMillis()));
         }

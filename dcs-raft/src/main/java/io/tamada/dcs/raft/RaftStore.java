@@ -6,8 +6,8 @@ import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.dcs.raft.machine.Command;
 import io.tamada.dcs.raft.machine.Command.Condition;
 import io.tamada.dcs.raft.machine.CommandCodec;
-import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.machine.CommandOutcome;
+import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.Precondition;
@@ -52,7 +52,8 @@ final class RaftStore implements KeyValueStore {
     private volatile @Nullable Finding outage;
     private volatile boolean closed;
 
-    /// The address of this process's voter until the DCS has recorded which member runs it; null afterwards, and for a client.
+    /// The address of this process's voter until the DCS has recorded which member runs it; null
+    /// afterwards, and for a client.
     private volatile @Nullable Address unrecordedVoter;
 
     /// @param group closed together with this object
@@ -147,13 +148,17 @@ final class RaftStore implements KeyValueStore {
         return result;
     }
 
-    /// Records in the DCS that this member runs the local voter. After a failure, the next write of the member key tries again.
+    /// Records in the DCS that this member runs the local voter. After a failure, the next write of
+    /// the member key tries again.
     private void recordVoterOwner(String memberKey, Deadline by) throws InterruptedException {
         Address voter = unrecordedVoter;
         if (voter != null) {
             Command claim =
                     new Command.Put(
-                            RaftServers.OWNER_KEY_PREFIX + voter, memberKey, new Condition.Whatever(), 0);
+                            RaftServers.OWNER_KEY_PREFIX + voter,
+                            memberKey,
+                            new Condition.Whatever(),
+                            0);
             if (write(claim, by).isApplied()) {
                 unrecordedVoter = null;
             }
@@ -164,7 +169,8 @@ final class RaftStore implements KeyValueStore {
     public WriteResult remove(String key, Precondition when, Deadline by)
             throws InterruptedException {
         Condition condition = condition(when);
-        // If this DCS cannot have issued the revision, the deletion succeeds only if the key is already missing.
+        // If this DCS cannot have issued the revision, the deletion succeeds only if the key is
+        // already missing.
         return write(
                 new Command.Remove(
                         paths.absolute(key), condition == null ? new Condition.At(-1) : condition),
@@ -192,8 +198,10 @@ final class RaftStore implements KeyValueStore {
         return switch (reply) {
             case RaftReply.Decided(CommandOutcome.Applied(long revision)) ->
                     new WriteResult.Applied(Revision.of(revision));
-            case RaftReply.Decided(CommandOutcome.Refused(String reason)) -> new WriteResult.Refused(reason);
-            case RaftReply.Decided(CommandOutcome.SessionLost _) -> new WriteResult.Refused(SESSION_LOST);
+            case RaftReply.Decided(CommandOutcome.Refused(String reason)) ->
+                    new WriteResult.Refused(reason);
+            case RaftReply.Decided(CommandOutcome.SessionLost _) ->
+                    new WriteResult.Refused(SESSION_LOST);
             default -> new WriteResult.Unknown(problem(reply));
         };
     }
@@ -206,7 +214,8 @@ final class RaftStore implements KeyValueStore {
             return opened;
         }
         Command put =
-                new Command.Put(sessionKey(session), "", new Condition.Whatever(), number(session.id()));
+                new Command.Put(
+                        sessionKey(session), "", new Condition.Whatever(), number(session.id()));
         return switch (propose(put, true, by)) {
             case RaftReply.Decided(CommandOutcome.Applied _) -> opened;
             case RaftReply.Failed(String problem) -> new SessionResult.Unknown(problem);
@@ -231,12 +240,16 @@ final class RaftStore implements KeyValueStore {
         };
     }
 
-    /// Returns the key that proves that a session belongs to this client. The key is deleted when the session ends. A new Raft group numbers its sessions from one again, so a client that has kept running may hold an ID that now belongs to another member. The key is outside every cluster's prefix, because those start with a slash.
+    /// Returns the key that proves that a session belongs to this client. The key is deleted when
+    /// the session ends. A new Raft group numbers its sessions from one again, so a client that has
+    /// kept running may hold an ID that now belongs to another member. The key is outside every
+    /// cluster's prefix, because those start with a slash.
     private String sessionKey(Session session) {
         return "raft-session/" + session.id() + "/" + identity;
     }
 
-    /// Returns the given result if the session belongs to this client. Otherwise reports the session as lost, or as unknown if the check fails.
+    /// Returns the given result if the session belongs to this client. Otherwise reports the
+    /// session as lost, or as unknown if the check fails.
     private SessionResult verifySessionOwner(SessionResult result, Session session, Deadline by)
             throws InterruptedException {
         RaftReply reply = send(new RaftRequest.Range(sessionKey(session)), by);
@@ -251,7 +264,8 @@ final class RaftStore implements KeyValueStore {
         return switch (reply) {
             case RaftReply.Decided(CommandOutcome.SessionGranted(long id, long ttl)) ->
                     new SessionResult.Granted(session(id, ttl));
-            case RaftReply.Decided(CommandOutcome.SessionLost _) -> new SessionResult.Lost(SESSION_LOST);
+            case RaftReply.Decided(CommandOutcome.SessionLost _) ->
+                    new SessionResult.Lost(SESSION_LOST);
             case RaftReply.Decided(CommandOutcome.NotOwner(long id, long ttl)) ->
                     new SessionResult.NotOwner(
                             session(id, ttl),
@@ -280,7 +294,9 @@ final class RaftStore implements KeyValueStore {
     }
 
     static String problem(RaftReply reply) {
-        return reply instanceof RaftReply.Failed(String problem) ? problem : "unexpected response type";
+        return reply instanceof RaftReply.Failed(String problem)
+                ? problem
+                : "unexpected response type";
     }
 
     private static Session session(long id, long ttlNanos) {

@@ -5,7 +5,8 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
 
-/// Stores the term and the vote in the library's file, and also records them in [AcknowledgedState].
+/// Stores the term and the vote in the library's file, and also records them in
+/// [AcknowledgedState].
 final class RecordedVotes extends LocalRaftMetaStorage {
     private final AcknowledgedState acknowledged;
 

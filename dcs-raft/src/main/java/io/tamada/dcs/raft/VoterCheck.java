@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Finds configuration mistakes that would keep a standalone voter from connecting with its partners. For a member, the agent runs such checks.
+/// Finds configuration mistakes that would keep a standalone voter from connecting with its
+/// partners. For a member, the agent runs such checks.
 final class VoterCheck {
 
     private VoterCheck() {}

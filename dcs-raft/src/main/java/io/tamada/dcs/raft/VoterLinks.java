@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Periodically tests a new connection to every other voter. Without this, followers would first connect to each other when their leader is lost, and a blocked connection would show only then.
+/// Periodically tests a new connection to every other voter. Without this, followers would first
+/// connect to each other when their leader is lost, and a blocked connection would show only then.
 final class VoterLinks {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofSeconds(5);
@@ -36,7 +37,9 @@ final class VoterLinks {
         return problems;
     }
 
-    /// Reports a voter if two consecutive connections to it have failed although the leader is in contact with it. A voter that is down is not reported here, because the cluster's health verdict covers that.
+    /// Reports a voter if two consecutive connections to it have failed although the leader is in
+    /// contact with it. A voter that is down is not reported here, because the cluster's health
+    /// verdict covers that.
     ///
     /// @return the pause before the next check
     Duration check() throws InterruptedException {
@@ -48,10 +51,12 @@ final class VoterLinks {
             }
         }
         Duration pause = failed.isEmpty() ? INTERVAL : RETRY;
-        Optional<List<String>> alive = failed.isEmpty() ? Optional.of(List.of()) : votersAliveAtLeader();
+        Optional<List<String>> alive =
+                failed.isEmpty() ? Optional.of(List.of()) : votersAliveAtLeader();
         failed.keySet().retainAll(alive.orElse(List.of()));
         if (failed.isEmpty() && alive.isPresent()) {
-            // Close connections with outdated credentials only now that new connections work. Earlier, a password that the other nodes do not have yet would disconnect this node.
+            // Close connections with outdated credentials only now that new connections work.
+            // Earlier, a password that the other nodes do not have yet would disconnect this node.
             network.closeOutdated();
         }
         problems =

@@ -22,7 +22,8 @@ class ChangeWatchTest {
         private boolean there = true;
 
         @Override
-        public synchronized RaftReply send(RaftRequest ask, Deadline by) throws InterruptedException {
+        public synchronized RaftReply send(RaftRequest ask, Deadline by)
+                throws InterruptedException {
             RaftRequest.Await question = (RaftRequest.Await) ask;
             boolean asked = there;
             int millis = question.revision() < 0 ? 0 : question.millis();

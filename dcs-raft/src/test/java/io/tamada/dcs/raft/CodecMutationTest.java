@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.raft.machine.Command;
 import io.tamada.dcs.raft.machine.CommandCodec;
+import io.tamada.dcs.raft.machine.CommandOutcome;
 import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.machine.KvMachine;
-import io.tamada.dcs.raft.machine.CommandOutcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.testkit.internal.Mutations;

@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Members increment one counter by compare-and-set, and check linearizability: no two get the same number, and no read that starts after an acknowledgement returns less.
+/// Members increment one counter by compare-and-set, and check linearizability: no two get the same
+/// number, and no read that starts after an acknowledgement returns less.
 final class CounterHistory {
 
     private static final String KEY = "counter";

@@ -55,7 +55,8 @@ class GroupIdentityTest {
     }
 
     @Test
-    void a_node_of_an_earlier_group_gives_up_its_data_only_to_a_working_successor() throws Exception {
+    void a_node_of_an_earlier_group_gives_up_its_data_only_to_a_working_successor()
+            throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder)) {
             // A longer log than the new group will have.
             for (int i = 0; i < 50; i++) {

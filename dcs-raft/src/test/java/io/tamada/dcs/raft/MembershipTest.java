@@ -50,8 +50,9 @@ class MembershipTest {
     }
 
     @Test
-    void a_member_with_data_goes_on_without_a_partner_that_is_down_but_not_without_one_that_refuses()
-            throws Exception {
+    void
+            a_member_with_data_goes_on_without_a_partner_that_is_down_but_not_without_one_that_refuses()
+                    throws Exception {
         try (RaftGroup group = new RaftGroup(3, folder)) {
             group.start(0, group.settings(0, "other", all(group)));
             group.start(1, group.settings(1), GroupFormation.Quorum.MAJORITY);

@@ -64,7 +64,8 @@ class RaftFaultsTest {
     }
 
     @Test
-    void while_leaders_come_and_go_no_acknowledged_write_is_lost_and_no_read_is_stale() throws Exception {
+    void while_leaders_come_and_go_no_acknowledged_write_is_lost_and_no_read_is_stale()
+            throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             write(group.store(0), "warm");
             CounterHistory history = new CounterHistory(group);
@@ -180,7 +181,8 @@ class RaftFaultsTest {
     }
 
     @Test
-    void a_member_whose_log_is_damaged_gets_the_others_data_once_they_have_a_majority() throws Exception {
+    void a_member_whose_log_is_damaged_gets_the_others_data_once_they_have_a_majority()
+            throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             // Damage in the last batch counts as a torn write, so the member needs two batches.
             write(group.store(0), "a", "an early entry");

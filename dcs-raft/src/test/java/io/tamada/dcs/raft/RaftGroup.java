@@ -214,7 +214,9 @@ final class RaftGroup implements AutoCloseable {
                 "a snapshot",
                 () -> {
                     node(member).snapshot();
-                    return new AcknowledgedState(directory(member).resolve("promised")).snapshot().index()
+                    return new AcknowledgedState(directory(member).resolve("promised"))
+                                    .snapshot()
+                                    .index()
                             >= index;
                 });
     }

@@ -49,7 +49,8 @@ class RaftNetworkTest {
     }
 
     @Test
-    void a_voter_that_has_lost_the_leaders_heartbeats_is_served_without_an_election() throws Exception {
+    void a_voter_that_has_lost_the_leaders_heartbeats_is_served_without_an_election()
+            throws Exception {
         try (RaftGroup group = RaftGroup.withElectionTimeout(6, folder)) {
             int leader = group.leader();
             int far = (leader + 1) % 3;
@@ -154,7 +155,8 @@ class RaftNetworkTest {
     }
 
     @Test
-    void a_broken_link_between_followers_is_reported_before_an_election_needs_it() throws Exception {
+    void a_broken_link_between_followers_is_reported_before_an_election_needs_it()
+            throws Exception {
         try (RaftGroup group = RaftGroup.withElectionTimeout(6, folder)) {
             int from = (group.leader() + 1) % 3;
             int to = (from + 1) % 3;

@@ -96,10 +96,12 @@ class RaftRequestHandlerTest {
         RaftMachine machine = new RaftMachine(SELF, RaftGroup.TIME, new Deaf());
         SegmentLog log = new SegmentLog(folder.resolve("log"), 1 << 20, (_, _) -> {}, _ -> {});
         RaftRequestHandler handler = new RaftRequestHandler(machine, log, "");
-        assertThat(handler.answer(new RaftRequest.Census(), 1)).isEqualTo(new RaftReply.Census(false));
+        assertThat(handler.answer(new RaftRequest.Census(), 1))
+                .isEqualTo(new RaftReply.Census(false));
         SnapshotFile.write(folder, CommandCodec.toBytes(new KvMachine()::save));
         assertThat(machine.onSnapshotLoad(new Received(folder))).isTrue();
-        assertThat(handler.answer(new RaftRequest.Census(), 1)).isEqualTo(new RaftReply.Census(true));
+        assertThat(handler.answer(new RaftRequest.Census(), 1))
+                .isEqualTo(new RaftReply.Census(true));
     }
 
     /// The library holds its lock while it waits for the disk, and who asks has a deadline.

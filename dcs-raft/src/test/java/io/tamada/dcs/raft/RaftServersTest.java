@@ -39,7 +39,8 @@ class RaftServersTest {
     }
 
     @Test
-    void a_node_is_awaited_only_if_its_member_has_the_cluster_data(@TempDir Path folder) throws Exception {
+    void a_node_is_awaited_only_if_its_member_has_the_cluster_data(@TempDir Path folder)
+            throws Exception {
         RaftProvider provider = new RaftProvider();
         assertThat(isAwaited(provider::open, folder.resolve("serves"))).isFalse();
         assertThat(isAwaited(provider::openForRestore, folder.resolve("restores"))).isTrue();

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// After thousands of writes the log stays small, and a node that was down for long gets a snapshot.
+/// After thousands of writes the log stays small, and a node that was down for long gets a
+/// snapshot.
 @Tag("integration")
 class SnapshotTest {
 

@@ -1,8 +1,8 @@
 package io.tamada.dcs.call;
 
 import io.tamada.dcs.call.AttemptOutcome.Kind;
-import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.call.ServerCalls.Result;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
@@ -25,10 +25,12 @@ import org.jspecify.annotations.Nullable;
 
 /// One call of [ServerCalls]. The caller's thread starts the attempts and evaluates their outcomes.
 ///
-/// At most two attempts wait for one server at a time. An attempt is not cancelled when another one succeeds first, so that its connection is ready, or known to be dead, when it is next needed.
+/// At most two attempts wait for one server at a time. An attempt is not cancelled when another one
+/// succeeds first, so that its connection is ready, or known to be dead, when it is next needed.
 final class Call<S, R> {
 
-    /// Attempts wait on real sockets, so they use the system clock even if the deadline uses another.
+    /// Attempts wait on real sockets, so they use the system clock even if the deadline uses
+    /// another.
     private static final TimeSource TIME = new SystemTime.WithoutSuspendTime();
 
     private static final String NOT_SENT = "deadline expired before the request was sent";
@@ -154,7 +156,8 @@ final class Call<S, R> {
         return true;
     }
 
-    /// Returns the earliest time for another request to a server. While a request is pending, a second is sent only if the first may have gone into a dead connection.
+    /// Returns the earliest time for another request to a server. While a request is pending, a
+    /// second is sent only if the first may have gone into a dead connection.
     private long readyAt(S server) {
         List<Attempt> waiting = waitingFor(server);
         long notBefore = history(server).notBefore;
@@ -222,7 +225,8 @@ final class Call<S, R> {
         } else if (outcome.pause().isPositive()) {
             history.notBefore = now + outcome.pause().toNanos();
         } else if (history.attempts > 1 || outcome.response() != null) {
-            // A first attempt that got no response is repeated at once, because its connection may merely have been closed. Every other failure is followed by a pause.
+            // A first attempt that got no response is repeated at once, because its connection may
+            // merely have been closed. Every other failure is followed by a pause.
             history.notBefore = now + history.pause;
             history.pause = Math.min(2 * history.pause, pauseMax);
         }
@@ -230,7 +234,8 @@ final class Call<S, R> {
 
     private Result<R> giveUp() {
         finish();
-        // Record the timeouts now, because the next call may start before the attempts' own threads notice the deadline.
+        // Record the timeouts now, because the next call may start before the attempts' own threads
+        // notice the deadline.
         running.forEach(Attempt::timedOut);
         if (running.isEmpty()) {
             return result(error, problem.isEmpty() ? NOT_SENT : problem);

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends each call to the servers of a DCS until one of them responds. Thread-safe.
 ///
-/// Every attempt may use the call's whole timeout. Dividing the timeout among the servers would fail a call whenever each of them is slower than its share. When an attempt is overdue, the next server is tried in parallel, and the first response is used. A call that is not idempotent is sent again only if it is certain that no server has applied it.
+/// Every attempt may use the call's whole timeout. Dividing the timeout among the servers would
+/// fail a call whenever each of them is slower than its share. When an attempt is overdue, the next
+/// server is tried in parallel, and the first response is used. A call that is not idempotent is
+/// sent again only if it is certain that no server has applied it.
 public final class ServerCalls<S> implements AutoCloseable {
 
     private final Servers<S> servers;
@@ -28,7 +31,8 @@ public final class ServerCalls<S> implements AutoCloseable {
         /// Makes later requests use a new connection. Requests in progress must go on.
         void reconnect(S server);
 
-        /// Called when a call has tried all servers without success. One call may do this many times.
+        /// Called when a call has tried all servers without success. One call may do this many
+        /// times.
         default void exhausted() {}
 
         /// Returns the problem to report while there are no servers.
@@ -48,9 +52,11 @@ public final class ServerCalls<S> implements AutoCloseable {
         AttemptOutcome<R> send(S server, Permit permit) throws InterruptedException;
     }
 
-    /// Grants an attempt the permission to send its request. Any number of attempts may connect without it.
+    /// Grants an attempt the permission to send its request. Any number of attempts may connect
+    /// without it.
     public interface Permit {
-        /// Must be called before the request is sent, and is best called once connected. If an attempt succeeds without calling this, its server does not become the preferred one.
+        /// Must be called before the request is sent, and is best called once connected. If an
+        /// attempt succeeds without calling this, its server does not become the preferred one.
         ///
         /// @return false if the request must not be sent; the attempt's outcome is then ignored
         boolean take();

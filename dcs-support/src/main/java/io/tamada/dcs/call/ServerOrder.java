@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Remembers which server answered last and which have failed. Thread-safe.
 ///
-/// A timeout alone does not show that a server is lost: it may be slow, and the call may have had little time left. Another server would first need a new connection, which takes several slow round trips. A server is therefore moved to the end of the order only after calls have waited for it twice as long as its last answer took.
+/// A timeout alone does not show that a server is lost: it may be slow, and the call may have had
+/// little time left. Another server would first need a new connection, which takes several slow
+/// round trips. A server is therefore moved to the end of the order only after calls have waited
+/// for it twice as long as its last answer took.
 ///
 /// Instants are nanoseconds of one monotonic clock.
 public final class ServerOrder<S> {
@@ -20,10 +23,12 @@ public final class ServerOrder<S> {
     static final long DEAD_AFTER = Duration.ofSeconds(1).toNanos();
 
     private static final class ServerState {
-        /// Zero if the server has not failed since its last response; otherwise higher for a later failure.
+        /// Zero if the server has not failed since its last response; otherwise higher for a later
+        /// failure.
         long failure;
 
-        /// How many more nanoseconds calls may wait without a response before the server is considered failed.
+        /// How many more nanoseconds calls may wait without a response before the server is
+        /// considered failed.
         long grace = GRACE_MIN;
 
         /// When the server last answered, or its connection was replaced.
@@ -93,7 +98,8 @@ public final class ServerOrder<S> {
         return now - startedAt >= DEAD_AFTER && markConnectionDead(server, startedAt, now);
     }
 
-    /// Marks the connection that a request has used as dead, unless the server has responded or the connection was replaced since the request started.
+    /// Marks the connection that a request has used as dead, unless the server has responded or the
+    /// connection was replaced since the request started.
     ///
     /// @return whether the caller must replace the connection
     synchronized boolean markConnectionDead(S server, long startedAt, long now) {

@@ -77,7 +77,9 @@ public final class ClusterDecoder {
     private static Decoded decoded(KeyValueStore.Entry entry) {
         List<String> problems = new ArrayList<>();
         DcsKey key = KeyPaths.parse(entry.key());
-        // Garbled `config`, member and `failover` keys are ignored below. The other keys are still decoded: they can only prevent a promotion, and a garbled name does that better than a missing key.
+        // Garbled `config`, member and `failover` keys are ignored below. The other keys are still
+        // decoded: they can only prevent a promotion, and a garbled name does that better than a
+        // missing key.
         if (key != null && Input.isGarbled(entry.value())) {
             problems.add(entry.key() + ": not valid UTF-8");
         }

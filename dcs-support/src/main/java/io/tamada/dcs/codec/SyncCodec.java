@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Decodes the `sync` key.
 final class SyncCodec {
 
-    /// The maximum number of standbys. Their names are one JSON string, so the parser's limit on values does not apply to them.
+    /// The maximum number of standbys. Their names are one JSON string, so the parser's limit on
+    /// values does not apply to them.
     private static final int STANDBYS_MAX = 10_000;
 
     private SyncCodec() {}

@@ -5,7 +5,8 @@ import io.tamada.ha.model.Finding;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Distinguishes a DCS that denies access from one that is unreachable. A backend records the outcome of each read here, and includes the result in its `problems()`. Thread-safe.
+/// Distinguishes a DCS that denies access from one that is unreachable. A backend records the
+/// outcome of each read here, and includes the result in its `problems()`. Thread-safe.
 public final class AccessDenial {
 
     /// The DCS rejected the login, or the permission to read.

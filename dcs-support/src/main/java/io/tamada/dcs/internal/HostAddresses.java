@@ -89,7 +89,8 @@ public final class HostAddresses {
         try {
             found = List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException _) {
-            // Keep the known addresses, because Java does not distinguish a deleted name from a failed name server.
+            // Keep the known addresses, because Java does not distinguish a deleted name from a
+            // failed name server.
         } finally {
             recordLookup(name, found);
         }

@@ -16,7 +16,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Copies the wanted parts of a JSON document that may be too large to keep in memory. Only the copied parts count towards [Json#LENGTH_MAX].
+/// Copies the wanted parts of a JSON document that may be too large to keep in memory. Only the
+/// copied parts count towards [Json#LENGTH_MAX].
 public final class JsonExcerpt {
 
     /// The directories of the cluster's keys, which etcd's v2 API lists like keys.

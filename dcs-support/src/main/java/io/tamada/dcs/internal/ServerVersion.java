@@ -12,7 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reports a DCS server whose version is too old. A backend records the outcome of each read here, and includes the result in its `problems()`. The servers are asked in the background, and rarely. Thread-safe.
+/// Reports a DCS server whose version is too old. A backend records the outcome of each read here,
+/// and includes the result in its `problems()`. The servers are asked in the background, and
+/// rarely. Thread-safe.
 public final class ServerVersion {
     /// A server is older than the backend supports.
     public static final AlarmCode TOO_OLD = AlarmCode.warning("dcs_too_old", "DCS is too old");
@@ -35,7 +37,8 @@ public final class ServerVersion {
     private volatile @Nullable String oldest;
 
     /// @param minimum the oldest supported version, such as `3.4`
-    /// @param reads how many reads may succeed before the first query, so that a short-lived tool sends none
+    /// @param reads how many reads may succeed before the first query, so that a short-lived tool
+    ///   sends none
     public ServerVersion(String product, String minimum, int reads, Query query) {
         this.product = product;
         this.minimum = minimum;

@@ -3,8 +3,8 @@ package io.tamada.dcs.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.call.AttemptOutcome.Kind;
-import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.call.ServerCalls.Result;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import java.time.Duration;
@@ -113,7 +113,8 @@ class ServerCallsTest {
     @ParameterizedTest
     @EnumSource(names = {"FAILED", "UNSUITABLE", "TIMED_OUT"})
     void a_write_that_may_have_been_applied_is_not_sent_again(Kind kind) throws Exception {
-        Result<String> result = call(RetryPolicy.NEVER, 60, _ -> AttemptOutcome.noResponse(kind, "lost"));
+        Result<String> result =
+                call(RetryPolicy.NEVER, 60, _ -> AttemptOutcome.noResponse(kind, "lost"));
 
         assertThat(result).isEqualTo(new Result<String>(null, "lost", 1));
         assertThat(sent).hasSize(1);
@@ -178,7 +179,10 @@ class ServerCallsTest {
     @Test
     void servers_that_cannot_serve_the_call_are_asked_once() throws Exception {
         Result<String> result =
-                call(RetryPolicy.HARMLESS, 600, _ -> AttemptOutcome.error(Kind.UNSUITABLE, "404", "no API"));
+                call(
+                        RetryPolicy.HARMLESS,
+                        600,
+                        _ -> AttemptOutcome.error(Kind.UNSUITABLE, "404", "no API"));
 
         assertThat(result.response()).isEqualTo("404");
         assertThat(sent).containsExactlyInAnyOrder("a", "b");

@@ -20,13 +20,15 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 
-/// Restricts write access to a cluster's nodes if they are world-writable, as Patroni and earlier releases create them. The namespace node is shared with other clusters, and is not changed.
+/// Restricts write access to a cluster's nodes if they are world-writable, as Patroni and earlier
+/// releases create them. The namespace node is shared with other clusters, and is not changed.
 final class AclRestriction {
     private static final System.Logger LOG = System.getLogger(AclRestriction.class.getName());
     private static final Duration UNRESTRICTED_CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration RESTRICTED_CHECK_INTERVAL = Duration.ofMinutes(2);
 
-    /// The number of consecutive checks in which the members must have a common ACL, so that a member that is restarting or reconnecting is not overlooked.
+    /// The number of consecutive checks in which the members must have a common ACL, so that a
+    /// member that is restarting or reconnecting is not overlooked.
     static final int AGREEMENTS = 3;
 
     private final NodeLayout layout;
@@ -52,7 +54,10 @@ final class AclRestriction {
 
     /// Starts a check in the background if one is due.
     void tick() {
-        if (layout.acls().restrictsWrites() && ownKey != null && next.hasPassed() && idle.tryAcquire()) {
+        if (layout.acls().restrictsWrites()
+                && ownKey != null
+                && next.hasPassed()
+                && idle.tryAcquire()) {
             Thread _ = PlatformThreads.start("zookeeper-acl", this::checkOnce);
         }
     }
@@ -64,12 +69,17 @@ final class AclRestriction {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            next = Deadline.after(time, restricted ? RESTRICTED_CHECK_INTERVAL : UNRESTRICTED_CHECK_INTERVAL);
+            next =
+                    Deadline.after(
+                            time,
+                            restricted ? RESTRICTED_CHECK_INTERVAL : UNRESTRICTED_CHECK_INTERVAL);
             idle.release();
         }
     }
 
-    /// Restricts the ACLs if all members agree, and returns whether the cluster is now restricted. The base node is changed first: it determines the ACL of new nodes, and any member can then finish the work.
+    /// Restricts the ACLs if all members agree, and returns whether the cluster is now restricted.
+    /// The base node is changed first: it determines the ACL of new nodes, and any member can then
+    /// finish the work.
     boolean check(Deadline by) throws InterruptedException {
         List<ACL> base = connection.acl(layout.base(), by).entries();
         List<Op> reads =
@@ -86,7 +96,10 @@ final class AclRestriction {
         List<String> members = names.getChildren();
         List<ACL> wanted = base;
         if (Acls.isWorldWritable(base)) {
-            wanted = areAllMembersRegistered(members, Node.read(results, 1)) ? common(members, by) : null;
+            wanted =
+                    areAllMembersRegistered(members, Node.read(results, 1))
+                            ? common(members, by)
+                            : null;
             int inARow = wanted == null ? 0 : agreements + 1;
             agreements = inARow;
             if (wanted == null || inARow < AGREEMENTS || !restrictNode(layout.base(), wanted, by)) {
@@ -100,7 +113,8 @@ final class AclRestriction {
         return !Acls.isRestricted(wanted) || restrictKeys(members, wanted, by);
     }
 
-    /// Whether all members are registered, including this one. A replication slot in `retain_slots` without a member key belongs to a member that is down, whose login is unknown.
+    /// Whether all members are registered, including this one. A replication slot in `retain_slots`
+    /// without a member key belongs to a member that is down, whose login is unknown.
     private boolean areAllMembersRegistered(List<String> members, @Nullable Node status) {
         if (members.stream().noneMatch(name -> (KeyPaths.MEMBERS + name).equals(ownKey))) {
             return false;
@@ -144,14 +158,18 @@ final class AclRestriction {
         members.forEach(name -> keys.add(KeyPaths.MEMBERS + name));
         boolean restricted = true;
         for (String path :
-                keys.stream().flatMap(key -> layout.pathsBelowBase(key).stream()).distinct().toList()) {
+                keys.stream()
+                        .flatMap(key -> layout.pathsBelowBase(key).stream())
+                        .distinct()
+                        .toList()) {
             restricted &= restrictNode(path, acl, by);
         }
         return restricted;
     }
 
     /// Sets the ACL of a node if it is world-writable. An ACL that is already restricted is kept.
-    private boolean restrictNode(String path, List<ACL> acl, Deadline by) throws InterruptedException {
+    private boolean restrictNode(String path, List<ACL> acl, Deadline by)
+            throws InterruptedException {
         AclReply present = connection.acl(path, by);
         return Acls.isWorldWritable(present.entries())
                 ? connection.setAcl(path, acl, present.version(), by).isOk()

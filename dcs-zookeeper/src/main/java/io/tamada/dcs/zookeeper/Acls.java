@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses the ACLs of a cluster's nodes.
 ///
-/// A login alone protects nothing in ZooKeeper, because the server accepts any password and each node has its own ACL. The other members may have another login or none, though. Write access to a world-writable cluster is therefore restricted only to an identity that appears in the ACL of every member's node.
+/// A login alone protects nothing in ZooKeeper, because the server accepts any password and each
+/// node has its own ACL. The other members may have another login or none, though. Write access to
+/// a world-writable cluster is therefore restricted only to an identity that appears in the ACL of
+/// every member's node.
 ///
 /// A login protects nothing in ZooKeeper: it accepts any password, and each node has its own ACL.
 /// But the other members may have another login or none, so a cluster that is open is closed only
@@ -22,7 +25,8 @@ record Acls(List<ACL> configured, boolean hasLogin) {
     private static final ACL WORLD_READS =
             new ACL(ZooDefs.Perms.READ, ZooDefs.Ids.ANYONE_ID_UNSAFE);
 
-    /// The ACL that gives this client all permissions and everybody read access. The server replaces the scheme `auth` with the identities of the connection.
+    /// The ACL that gives this client all permissions and everybody read access. The server
+    /// replaces the scheme `auth` with the identities of the connection.
     private static final List<ACL> OWN =
             List.of(new ACL(ZooDefs.Perms.ALL, ZooDefs.Ids.AUTH_IDS), WORLD_READS);
 
@@ -58,7 +62,9 @@ record Acls(List<ACL> configured, boolean hasLogin) {
                                 && (entry.getPerms() & ~ZooDefs.Perms.READ) != 0);
     }
 
-    /// Whether an ACL that was read restricts writes and can be copied to another node. It cannot be copied if the server has hidden its password hashes, as it does for a client that may not change the ACL.
+    /// Whether an ACL that was read restricts writes and can be copied to another node. It cannot
+    /// be copied if the server has hidden its password hashes, as it does for a client that may not
+    /// change the ACL.
     static boolean isRestricted(List<ACL> acl) {
         return !isWorldWritable(acl)
                 && acl.stream().anyMatch(entry -> (entry.getPerms() & ZooDefs.Perms.WRITE) != 0)
@@ -75,7 +81,8 @@ record Acls(List<ACL> configured, boolean hasLogin) {
     @Nullable List<ACL> common(List<List<ACL>> members) {
         List<ACL> common = new ArrayList<>(members.getFirst());
         members.forEach(common::retainAll);
-        // Without set_acls, a member has every identity in its node's ACL. With set_acls it may have only one of them, so all members must have the same ACL.
+        // Without set_acls, a member has every identity in its node's ACL. With set_acls it may
+        // have only one of them, so all members must have the same ACL.
         boolean admitsAll = inheritsFromBase() || members.stream().allMatch(common::containsAll);
         return admitsAll && isRestricted(common) ? common : null;
     }

@@ -27,7 +27,8 @@ final class Calls {
         return awaitReply(send(connection, operations), by);
     }
 
-    private static CompletableFuture<ZooKeeperReply> send(ZooKeeper connection, List<Op> operations) {
+    private static CompletableFuture<ZooKeeperReply> send(
+            ZooKeeper connection, List<Op> operations) {
         CompletableFuture<ZooKeeperReply> answer = new CompletableFuture<>();
         connection.multi(
                 operations,
@@ -58,7 +59,8 @@ final class Calls {
     /// Reads the ACL of a node.
     ///
     /// @param read receives the ACL if the read succeeds
-    static ZooKeeperReply acl(ZooKeeper connection, String path, Consumer<AclReply> read, Deadline by)
+    static ZooKeeperReply acl(
+            ZooKeeper connection, String path, Consumer<AclReply> read, Deadline by)
             throws InterruptedException {
         if (!connection.getState().isConnected()) {
             return ZooKeeperReply.unsent();
@@ -79,7 +81,8 @@ final class Calls {
         return awaitReply(answer, by);
     }
 
-    static ZooKeeperReply setAcl(ZooKeeper connection, String path, List<ACL> acl, int version, Deadline by)
+    static ZooKeeperReply setAcl(
+            ZooKeeper connection, String path, List<ACL> acl, int version, Deadline by)
             throws InterruptedException {
         if (!connection.getState().isConnected()) {
             return ZooKeeperReply.unsent();

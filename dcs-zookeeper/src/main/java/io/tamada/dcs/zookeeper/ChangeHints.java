@@ -34,7 +34,8 @@ final class ChangeHints {
         return own;
     }
 
-    /// Replaces the cache after a new connection. If the base node is missing, the old cache would not watch for its creation in a new session.
+    /// Replaces the cache after a new connection. If the base node is missing, the old cache would
+    /// not watch for its creation in a new session.
     synchronized void restart() {
         if (cache != null) {
             cache.close();
@@ -55,7 +56,8 @@ final class ChangeHints {
         cache = next;
     }
 
-    /// Notifies the subscribers that changes may have been missed, because the connection was lost or the watches have just been set.
+    /// Notifies the subscribers that changes may have been missed, because the connection was lost
+    /// or the watches have just been set.
     void connectionChanged() {
         subscribers.tell(WakeUps.Hint.CONNECTION);
     }

@@ -55,7 +55,8 @@ final class ClusterReader {
             reads.add(Op.getChildren(layout.members()));
             keys.forEach(key -> reads.add(Op.getData(layout.path(key))));
             ZooKeeperReply answer = connection.read(layout.base(), reads, by);
-            ZooKeeperReply access = mayWrite || Node.results(answer) == null ? answer : tryWriting(by);
+            ZooKeeperReply access =
+                    mayWrite || Node.results(answer) == null ? answer : tryWriting(by);
             denial.record(access.isDenial() ? access.problem() : null);
             List<OpResult> results = Node.results(answer);
             if (results == null) {
@@ -76,9 +77,12 @@ final class ClusterReader {
         }
     }
 
-    /// Tests the permission to write, without changing anything. The nodes may be world-readable, so a wrong login would otherwise show only when the member needs the lease. The write requires an impossible version, and the server checks the permission before the version.
+    /// Tests the permission to write, without changing anything. The nodes may be world-readable,
+    /// so a wrong login would otherwise show only when the member needs the lease. The write
+    /// requires an impossible version, and the server checks the permission before the version.
     private ZooKeeperReply tryWriting(Deadline by) throws InterruptedException {
-        ZooKeeperReply answer = connection.multi(List.of(NodeLayout.incrementVersion(layout.base(), -2)), by);
+        ZooKeeperReply answer =
+                connection.multi(List.of(NodeLayout.incrementVersion(layout.base(), -2)), by);
         mayWrite = answer.code() == Code.BADVERSION || answer.code() == Code.NONODE;
         return answer;
     }

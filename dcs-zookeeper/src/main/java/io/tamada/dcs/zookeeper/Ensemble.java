@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Resolves the configured ZooKeeper servers. Each IP address of a host name is treated as a separate server.
+/// Resolves the configured ZooKeeper servers. Each IP address of a host name is treated as a
+/// separate server.
 final class Ensemble {
     private final TimeSource time = new SystemTime.WithoutSuspendTime();
     private final HostAddresses addresses = new HostAddresses(time);
@@ -21,7 +22,8 @@ final class Ensemble {
         this.names = names;
     }
 
-    /// Returns the server addresses. Waits for DNS lookups only while no address is known; an interrupt ends the wait.
+    /// Returns the server addresses. Waits for DNS lookups only while no address is known; an
+    /// interrupt ends the wait.
     ///
     /// @return the unresolved names if none of them can be resolved
     List<InetSocketAddress> servers(Duration atMost) {

@@ -60,7 +60,8 @@ final class EphemeralKeys {
                 return PersistentKeys.NO_ACL;
             }
             List<Op> writes = writes(key, value, session, base, node, acl);
-            if (!(session.multi(writes, by) instanceof LeaseSession.Outcome.Done(ZooKeeperReply answer))) {
+            if (!(session.multi(writes, by)
+                    instanceof LeaseSession.Outcome.Done(ZooKeeperReply answer))) {
                 return LOST;
             }
             WriteResult result = PersistentKeys.toWriteResult(answer, when, writes.size() - 1);
@@ -90,11 +91,14 @@ final class EphemeralKeys {
             List<ACL> acl) {
         if (node != null && node.belongsTo(session.id())) {
             return List.of(
-                    Op.setData(layout.path(key), NodeLayout.bytes(value), node.stat().getVersion()));
+                    Op.setData(
+                            layout.path(key), NodeLayout.bytes(value), node.stat().getVersion()));
         }
         List<Op> writes = new ArrayList<>();
         if (NodeLayout.isContested(key)) {
-            writes.add(NodeLayout.incrementVersion(layout.base(), base == null ? -1 : base.stat().getVersion()));
+            writes.add(
+                    NodeLayout.incrementVersion(
+                            layout.base(), base == null ? -1 : base.stat().getVersion()));
         }
         if (node != null) {
             writes.add(Op.delete(layout.path(key), node.stat().getVersion()));

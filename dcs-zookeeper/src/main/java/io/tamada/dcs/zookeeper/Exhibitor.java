@@ -92,9 +92,11 @@ final class Exhibitor implements EnsembleProvider {
 
     /// Queries the hosts in turn, starting with those that run a known ZooKeeper server. Returns
     /// null if none responds.
-    private @Nullable List<InetSocketAddress> fetchServers(HttpLine http) throws InterruptedException {
+    private @Nullable List<InetSocketAddress> fetchServers(HttpLine http)
+            throws InterruptedException {
         List<String> zooKeeperHosts = new ArrayList<>();
-        servers.forEach(server -> zooKeeperHosts.add(ExhibitorSettings.bracketed(server.getHostString())));
+        servers.forEach(
+                server -> zooKeeperHosts.add(ExhibitorSettings.bracketed(server.getHostString())));
         Collections.shuffle(zooKeeperHosts);
         Set<String> hosts = new LinkedHashSet<>(zooKeeperHosts);
         hosts.addAll(settings.hosts());
@@ -112,8 +114,13 @@ final class Exhibitor implements EnsembleProvider {
         String address = "http://" + host + ":" + settings.port() + "/exhibitor/v1/cluster/list";
         try {
             HttpRequest.Builder request =
-                    HttpRequest.newBuilder(UrlHost.forHttpClient(URI.create(address), REQUEST_TIMEOUT));
-            return http.send(request, Deadline.after(new SystemTime.WithoutSuspendTime(), REQUEST_TIMEOUT))
+                    HttpRequest.newBuilder(
+                            UrlHost.forHttpClient(URI.create(address), REQUEST_TIMEOUT));
+            return http.send(
+                                            request,
+                                            Deadline.after(
+                                                    new SystemTime.WithoutSuspendTime(),
+                                                    REQUEST_TIMEOUT))
                                     instanceof HttpLine.Reply.Answered(var response)
                             && response.statusCode() == 200
                     ? parseServers(response.body())

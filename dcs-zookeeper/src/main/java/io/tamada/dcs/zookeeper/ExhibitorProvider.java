@@ -71,7 +71,11 @@ public final class ExhibitorProvider implements DcsProvider {
                 ZooKeeperSettings.withoutServers(ExhibitorSettings.SECTION, section);
         SharedConnection shared = connection(settings, section, timeout);
         return new ZooKeeperStore(
-                new NodeLayout(paths, settings.access(), mayBeInUse), shared, _ -> {}, time, shared::close);
+                new NodeLayout(paths, settings.access(), mayBeInUse),
+                shared,
+                _ -> {},
+                time,
+                shared::close);
     }
 
     @Override
@@ -87,12 +91,14 @@ public final class ExhibitorProvider implements DcsProvider {
                 context);
     }
 
-    /// Opens a connection that is replaced whenever the server list changes, so that it leaves servers that were removed.
+    /// Opens a connection that is replaced whenever the server list changes, so that it leaves
+    /// servers that were removed.
     private static SharedConnection connection(
             ZooKeeperSettings settings, ConfigDocument section, Duration timeout) {
         Exhibitor exhibitor = new Exhibitor(ExhibitorSettings.of(section));
         SharedConnection shared =
-                new SharedConnection(new ZooKeeperConnector(exhibitor::servers, settings), exhibitor, timeout);
+                new SharedConnection(
+                        new ZooKeeperConnector(exhibitor::servers, settings), exhibitor, timeout);
         exhibitor.onChange(shared::reconnect);
         return shared;
     }

@@ -58,7 +58,8 @@ record ExhibitorSettings(List<String> hosts, int port, Duration interval) {
         List<String> hosts =
                 section.list("hosts").stream().map(text -> host(section, text)).toList();
         if (hosts.isEmpty()) {
-            throw section.invalidSetting("hosts", "is missing; specify at least one Exhibitor host");
+            throw section.invalidSetting(
+                    "hosts", "is missing; specify at least one Exhibitor host");
         }
         if (section.at("port") == null) {
             throw section.invalidSetting("port", "is missing");

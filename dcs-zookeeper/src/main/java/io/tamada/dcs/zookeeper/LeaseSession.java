@@ -13,9 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A ZooKeeper session that owns keys.
 ///
-/// The library keeps a session alive while it is connected, but that is not a safe renewal: a follower forwards client heartbeats to the ensemble leader late or never. A renewal therefore reconnects, which makes the leader itself reset the session timer. It then commits a transaction over that connection, which proves that the leader still has a majority. A session that is not renewed within its TTL is ended.
+/// The library keeps a session alive while it is connected, but that is not a safe renewal: a
+/// follower forwards client heartbeats to the ensemble leader late or never. A renewal therefore
+/// reconnects, which makes the leader itself reset the session timer. It then commits a transaction
+/// over that connection, which proves that the leader still has a majority. A session that is not
+/// renewed within its TTL is ended.
 ///
-/// Because heartbeats do not count as renewals, an idle connection is closed before the library sends one over it.
+/// Because heartbeats do not count as renewals, an idle connection is closed before the library
+/// sends one over it.
 final class LeaseSession {
 
     /// The result of a renewal or a write.
@@ -87,7 +92,8 @@ final class LeaseSession {
 
     /// Resets the session timer, no earlier than the start of the call.
     ///
-    /// @param check the path for a check transaction. It can be any path, because a majority must agree on the result even if the node is missing
+    /// @param check the path for a check transaction. It can be any path, because a majority must
+    ///   agree on the result even if the node is missing
     /// @param reads executed after the check; if empty, the result of the check is returned
     Outcome renew(String check, List<Op> reads, Deadline by) throws InterruptedException {
         while (true) {
@@ -124,7 +130,8 @@ final class LeaseSession {
     Outcome keep(String check, Deadline by) throws InterruptedException {
         long begun = time.nanos();
         Deadline half = by.within(by.remaining().dividedBy(2));
-        Outcome outcome = execute(open -> open.multi(List.of(Op.check(check, -1)), half), true, half);
+        Outcome outcome =
+                execute(open -> open.multi(List.of(Op.check(check, -1)), half), true, half);
         if (!(outcome instanceof Outcome.Done(ZooKeeperReply answer))) {
             return outcome;
         }
@@ -164,7 +171,8 @@ final class LeaseSession {
         return execute(open -> open.read(base, reads, connector.readsInOneRequest(), by), true, by);
     }
 
-    private Outcome execute(Call call, boolean repeatable, Deadline by) throws InterruptedException {
+    private Outcome execute(Call call, boolean repeatable, Deadline by)
+            throws InterruptedException {
         while (true) {
             switch (connected(false, by)) {
                 case ConnectResult.Expired _ -> {
@@ -235,7 +243,8 @@ final class LeaseSession {
         }
     }
 
-    /// Ends the session unless it was renewed in time. A concurrent renewal either is recorded before this, or finds the session ended.
+    /// Ends the session unless it was renewed in time. A concurrent renewal either is recorded
+    /// before this, or finds the session ended.
     ///
     /// @return the time that was left
     synchronized Duration endIfExpired() {

@@ -41,7 +41,8 @@ final class LeaseSessions implements AutoCloseable {
         int millis = (int) Math.min(Integer.MAX_VALUE, ttl.toMillis());
         return switch (connector.connect(0, new byte[0], millis, by)) {
             case ConnectResult.Failed(String problem) -> new SessionResult.Unknown(problem);
-            case ConnectResult.Expired _ -> new SessionResult.Unknown("cannot open a ZooKeeper session");
+            case ConnectResult.Expired _ ->
+                    new SessionResult.Unknown("cannot open a ZooKeeper session");
             case ConnectResult.Connected(SessionConnection connection) -> {
                 LeaseSession session = new LeaseSession(connector, time, timer, connection, begun);
                 open.put(session.toString(), session);

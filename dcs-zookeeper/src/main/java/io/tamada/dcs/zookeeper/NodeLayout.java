@@ -51,14 +51,18 @@ record NodeLayout(KeyPaths paths, Acls acls, boolean mayBeInUse) {
         return Op.setData(base, EMPTY, version);
     }
 
-    /// Returns the operations that create a node. The result of the last one contains the node's `Stat`.
+    /// Returns the operations that create a node. The result of the last one contains the node's
+    /// `Stat`.
     ///
     /// @param shared the ACL of the cluster's nodes
     List<Op> createOps(String key, String value, CreateMode mode, List<ACL> shared) {
         byte[] bytes = bytes(value);
-        // Only the member itself writes its node, so the node can have the member's own ACL. Other members learn its login from that ACL.
+        // Only the member itself writes its node, so the node can have the member's own ACL. Other
+        // members learn its login from that ACL.
         List<ACL> acl =
-                key.startsWith(KeyPaths.MEMBERS) && Acls.isWorldWritable(shared) ? acls.own() : shared;
+                key.startsWith(KeyPaths.MEMBERS) && Acls.isWorldWritable(shared)
+                        ? acls.own()
+                        : shared;
         return List.of(
                 Op.create(path(key), bytes, new ArrayList<>(acl), mode),
                 Op.setData(path(key), bytes, 0));

@@ -5,7 +5,8 @@ import java.util.Collection;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.zookeeper.client.HostProvider;
 
-/// Lets the library connect only once, to one server. If it asks for a server again, the first connection has ended, and the requests still queued must never be sent.
+/// Lets the library connect only once, to one server. If it asks for a server again, the first
+/// connection has ended, and the requests still queued must never be sent.
 final class OneConnection implements HostProvider {
 
     static final InetSocketAddress NOWHERE =

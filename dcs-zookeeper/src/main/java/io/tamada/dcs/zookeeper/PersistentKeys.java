@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes persistent keys, and deletes keys of both kinds.
 final class PersistentKeys {
 
-    /// The value that is written instead of deleting the sync key, as in Patroni, so that its version keeps increasing.
+    /// The value that is written instead of deleting the sync key, as in Patroni, so that its
+    /// version keeps increasing.
     private static final String NO_SYNC = "{}";
 
     private static final String SYNC = KeyPaths.key(DcsKey.SYNC);
@@ -39,7 +40,8 @@ final class PersistentKeys {
         while (true) {
             Node node = null;
             if (!(when instanceof Precondition.Absent)) {
-                ZooKeeperReply seen = connection.read(layout.base(), List.of(Op.getData(layout.path(key))), by);
+                ZooKeeperReply seen =
+                        connection.read(layout.base(), List.of(Op.getData(layout.path(key))), by);
                 List<OpResult> results = Node.results(seen);
                 if (results == null) {
                     return new WriteResult.Unknown(seen.problem());
@@ -97,7 +99,8 @@ final class PersistentKeys {
         };
     }
 
-    /// Converts the response to a write into a result. Returns null if the write should be retried because the key changed after it was read.
+    /// Converts the response to a write into a result. Returns null if the write should be retried
+    /// because the key changed after it was read.
     static @Nullable WriteResult toWriteResult(ZooKeeperReply answer, Precondition when, int last) {
         return switch (answer.code()) {
             case OK -> new WriteResult.Applied(KeyRevision.of(answer.writtenStat(last)).token());

@@ -16,7 +16,10 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/// Reads several nodes consistently on ZooKeeper 3.4, which cannot put reads into a `multi`. All nodes are read twice in one round trip. If both passes agree, the nodes had that state at the moment between them. The base node is read too, because its `Stat` reveals a key that was created and deleted in the meantime.
+/// Reads several nodes consistently on ZooKeeper 3.4, which cannot put reads into a `multi`. All
+/// nodes are read twice in one round trip. If both passes agree, the nodes had that state at the
+/// moment between them. The base node is read too, because its `Stat` reveals a key that was
+/// created and deleted in the meantime.
 final class SeparateReads {
     private record Read(Code code, OpResult result, @Nullable Stat stat) {}
 
@@ -37,7 +40,8 @@ final class SeparateReads {
                                 .toArray(CompletableFuture<?>[]::new))
                 .thenCompose(_ -> {
                     List<Read> seen = second.stream().map(CompletableFuture::join).toList();
-                    ZooKeeperReply answer = answer(seen.subList(seen.size() - reads.size(), seen.size()));
+                    ZooKeeperReply answer =
+                            answer(seen.subList(seen.size() - reads.size(), seen.size()));
                     if (answer.results() == null
                             || IntStream.range(0, seen.size())
                                     .allMatch(i ->
@@ -52,7 +56,8 @@ final class SeparateReads {
                 });
     }
 
-    /// Combines the reads into the result that a `multi` would return, with the code of the first read that failed.
+    /// Combines the reads into the result that a `multi` would return, with the code of the first
+    /// read that failed.
     private static ZooKeeperReply answer(List<Read> reads) {
         for (Read read : reads) {
             if (!Set.of(Code.OK, Code.NONODE, Code.NOAUTH).contains(read.code())) {

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.zookeeper.client.HostProvider;
 
-/// Gives the library the current servers in turn. The library's own provider keeps its initial list, picks one address of a name at random, and needs a DNS lookup for each attempt.
+/// Gives the library the current servers in turn. The library's own provider keeps its initial
+/// list, picks one address of a name at random, and needs a DNS lookup for each attempt.
 final class ServerRotation implements HostProvider {
     private static final Duration LOOKUP = Duration.ofSeconds(1);
     private static final int ATTEMPT_MILLIS = 4000;
@@ -25,7 +26,9 @@ final class ServerRotation implements HostProvider {
         this.timeoutMillis = timeoutMillis;
     }
 
-    /// Returns the number by which the library divides the session timeout to get its connect timeout. It can exceed the number of servers, so that a host that is down does not use up the whole deadline of a request.
+    /// Returns the number by which the library divides the session timeout to get its connect
+    /// timeout. It can exceed the number of servers, so that a host that is down does not use up
+    /// the whole deadline of a request.
     @Override
     public int size() {
         int servers = ensemble.servers(LOOKUP).size();

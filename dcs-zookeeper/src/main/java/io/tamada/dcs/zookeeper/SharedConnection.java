@@ -96,7 +96,8 @@ final class SharedConnection implements AutoCloseable {
                                         event.getType() == EventType.None
                                                 && recordState(event.getState(), self);
                                 watcher.process(event);
-                                // Restart the caches after Curator has processed the event: a cache sets its watches only if Curator knows that it is connected.
+                                // Restart the caches after Curator has processed the event: a cache
+                                // sets its watches only if Curator knows that it is connected.
                                 if (connected && !closed) {
                                     hints.values().forEach(ChangeHints::restart);
                                 }
@@ -176,7 +177,8 @@ final class SharedConnection implements AutoCloseable {
 
     AclReply acl(String path, Deadline by) throws InterruptedException {
         CompletableFuture<AclReply> read = new CompletableFuture<>();
-        ZooKeeperReply answer = execute(connection -> Calls.acl(connection, path, read::complete, by), by);
+        ZooKeeperReply answer =
+                execute(connection -> Calls.acl(connection, path, read::complete, by), by);
         return read.getNow(new AclReply(answer, List.of(), 0));
     }
 
@@ -230,7 +232,8 @@ final class SharedConnection implements AutoCloseable {
         }
     }
 
-    /// Switches to another server, because this one answered no request during the whole timeout of a call.
+    /// Switches to another server, because this one answered no request during the whole timeout of
+    /// a call.
     private void replace(ZooKeeper unresponsive) {
         lock.lock();
         try {

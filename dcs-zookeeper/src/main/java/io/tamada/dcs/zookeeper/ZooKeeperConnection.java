@@ -17,7 +17,8 @@ import org.apache.zookeeper.OpResult;
 /// Serves all clusters of a namespace over one session.
 ///
 /// @param namespace includes the chroot
-record ZooKeeperConnection(SharedConnection connection, Acls acls, String namespace, Context context)
+record ZooKeeperConnection(
+        SharedConnection connection, Acls acls, String namespace, Context context)
         implements DcsConnection {
 
     private static final int NODES_PER_REQUEST = 100;
@@ -43,7 +44,8 @@ record ZooKeeperConnection(SharedConnection connection, Acls acls, String namesp
             while (!unread.isEmpty() && parents.size() < NODES_PER_REQUEST) {
                 parents.add(unread.remove());
             }
-            ZooKeeperReply answer = connection.read(root, parents.stream().map(Op::getChildren).toList(), by);
+            ZooKeeperReply answer =
+                    connection.read(root, parents.stream().map(Op::getChildren).toList(), by);
             List<OpResult> results = Node.results(answer);
             if (results == null) {
                 return answer.isDenial()

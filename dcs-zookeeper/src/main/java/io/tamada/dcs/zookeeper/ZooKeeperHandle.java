@@ -56,7 +56,8 @@ final class ZooKeeperHandle extends ZooKeeper {
         return true;
     }
 
-    /// Sends nothing, because ZooKeeper 3.4 closes the connection on this request. A Curator cache calls this when it is closed, and ignores the watches that remain.
+    /// Sends nothing, because ZooKeeper 3.4 closes the connection on this request. A Curator cache
+    /// calls this when it is closed, and ignores the watches that remain.
     @Override
     public void removeWatches(
             String path,

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param results the results of the individual operations, if the server executed them
 /// @param sent false if it is certain that no server received the request
 /// @param disconnection why there was no connection, or why it ended
-record ZooKeeperReply(Code code, @Nullable List<OpResult> results, boolean sent, String disconnection) {
+record ZooKeeperReply(
+        Code code, @Nullable List<OpResult> results, boolean sent, String disconnection) {
 
     static final String NO_SERVER = "no ZooKeeper server is reachable";
 
@@ -27,7 +28,9 @@ record ZooKeeperReply(Code code, @Nullable List<OpResult> results, boolean sent,
         this(code, results, sent, sent ? "the connection was lost" : NO_SERVER);
     }
 
-    /// Converts a result code of the library. The library also reports an expired session if the connection was closed locally during the request, so that code is treated as a lost connection. The next connection attempt shows the session's real state.
+    /// Converts a result code of the library. The library also reports an expired session if the
+    /// connection was closed locally during the request, so that code is treated as a lost
+    /// connection. The next connection attempt shows the session's real state.
     static ZooKeeperReply of(int code, @Nullable List<OpResult> results) {
         return switch (Code.get(code)) {
             case null -> new ZooKeeperReply(Code.SYSTEMERROR, results, true);
@@ -56,9 +59,12 @@ record ZooKeeperReply(Code code, @Nullable List<OpResult> results, boolean sent,
         return new ZooKeeperReply(Code.AUTHFAILED, null, false);
     }
 
-    /// Treats a moved session as a lost connection. This is for a connection whose session owns no keys.
+    /// Treats a moved session as a lost connection. This is for a connection whose session owns no
+    /// keys.
     ZooKeeperReply withoutSession() {
-        return code == Code.SESSIONMOVED ? new ZooKeeperReply(Code.CONNECTIONLOSS, null, sent) : this;
+        return code == Code.SESSIONMOVED
+                ? new ZooKeeperReply(Code.CONNECTIONLOSS, null, sent)
+                : this;
     }
 
     boolean isOk() {

@@ -28,7 +28,8 @@ final class ZooKeeperStore implements KeyValueStore {
 
     static final String CLOSED = "the DCS client is closed";
 
-    /// The minimum TTL. A server grants at least twice its tick time, which is almost always more than this.
+    /// The minimum TTL. A server grants at least twice its tick time, which is almost always more
+    /// than this.
     private static final Duration TTL_MIN = Duration.ofSeconds(1);
 
     private static final DcsCapabilities CAPABILITIES =

@@ -54,7 +54,8 @@ class MonitoringTest {
     }
 
     @Test
-    void every_alert_links_to_its_section_of_the_manual_and_gives_the_same_advice() throws IOException {
+    void every_alert_links_to_its_section_of_the_manual_and_gives_the_same_advice()
+            throws IOException {
         String rules = Files.readString(Integrations.DIRECTORY.resolve("prometheus/alerts.yml"));
         String manual = Files.readString(Path.of("../docs/reference/alerts.md"));
         Map<String, String> given = new TreeMap<>();

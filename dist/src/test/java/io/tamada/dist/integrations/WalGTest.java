@@ -86,7 +86,8 @@ class WalGTest {
     }
 
     @Test
-    void an_interrupted_fetch_a_delta_a_long_list_and_missing_metadata_are_no_obstacles() throws Exception {
+    void an_interrupted_fetch_a_delta_a_long_list_and_missing_metadata_are_no_obstacles()
+            throws Exception {
         String entry =
                 "{'backup_name': 'base_%s', 'time': '2026-0%d-01T00:00:00Z', 'wal_file_name': '000000010000000000000001'%s}"
                         .replace('\'', '"');

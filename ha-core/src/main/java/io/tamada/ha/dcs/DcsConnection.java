@@ -6,8 +6,9 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.util.List;
 
-/// A connection through which a tool, such as the CLI, reaches all clusters of one namespace. The clients that it opens
-/// share its threads and network connections, as far as the DCS allows. Thread-safe.
+/// A connection through which a tool, such as the CLI, reaches all clusters of one namespace. The
+/// clients that it opens share its threads and network connections, as far as the DCS allows.
+/// Thread-safe.
 public interface DcsConnection extends AutoCloseable {
 
     /// Opens a tool's client for one cluster. Closing it does not affect the other clients.
@@ -40,8 +41,8 @@ public interface DcsConnection extends AutoCloseable {
             }
         }
 
-        /// The DCS rejects the credentials, or they do not allow reading the whole namespace. An incomplete list is
-        /// never reported as [Seen].
+        /// The DCS rejects the credentials, or they do not allow reading the whole namespace. An
+        /// incomplete list is never reported as [Seen].
         record Denied(String problem) implements Listing {}
 
         /// The DCS did not serve the request.

@@ -47,8 +47,8 @@ public interface DcsProvider {
         return List.of();
     }
 
-    /// Returns the name of the setting that holds the `host:port` on which this member serves an embedded DCS; empty if
-    /// the member is only a client. Performs no I/O.
+    /// Returns the name of the setting that holds the `host:port` on which this member serves an
+    /// embedded DCS; empty if the member is only a client. Performs no I/O.
     default Optional<String> listenSetting(ConfigDocument section) {
         return Optional.empty();
     }

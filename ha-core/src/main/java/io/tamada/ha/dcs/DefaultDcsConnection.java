@@ -2,7 +2,8 @@ package io.tamada.ha.dcs;
 
 import io.tamada.ha.time.Deadline;
 
-/// The default [DcsConnection], for a backend that cannot share connections: each client opens its own.
+/// The default [DcsConnection], for a backend that cannot share connections: each client opens its
+/// own.
 record DefaultDcsConnection(DcsProvider provider, Context context) implements DcsConnection {
 
     @Override

@@ -74,8 +74,8 @@ public interface DistributedConfigStore extends AutoCloseable {
     /// @throws IllegalArgumentException if a value is invalid; nothing is changed then
     default void reload(ConfigDocument section) {}
 
-    /// Returns problems with what the backend maintains in addition to the keys, such as a service registration. They
-    /// are published as alarms. Returns immediately.
+    /// Returns problems with what the backend maintains in addition to the keys, such as a service
+    /// registration. They are published as alarms. Returns immediately.
     default List<Finding> problems() {
         return List.of();
     }

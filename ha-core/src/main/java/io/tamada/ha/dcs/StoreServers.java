@@ -24,15 +24,16 @@ public interface StoreServers {
     /// started again.
     WriteResult remove(String address, Deadline by) throws InterruptedException;
 
-    /// Returns the addresses of the other configured servers that may have data of this cluster. These are the servers
-    /// that do not respond, and those whose member has or is restoring the data and is not in `present`. No empty
-    /// cluster is created while there is such a server.
+    /// Returns the addresses of the other configured servers that may have data of this cluster.
+    /// These are the servers that do not respond, and those whose member has or is restoring the
+    /// data and is not in `present`. No empty cluster is created while there is such a server.
     default List<String> absent(Set<MemberName> present, Deadline by) throws InterruptedException {
         return List.of();
     }
 
-    /// Returns the name of the member that last ran each server, by the server's address. The name is empty for a
-    /// member of another cluster, and a server that no member has claimed is left out.
+    /// Returns the name of the member that last ran each server, by the server's address. The name
+    /// is empty for a member of another cluster, and a server that no member has claimed is left
+    /// out.
     ///
     /// @return empty if the DCS did not respond
     default Optional<Map<String, String>> owners(Deadline by) throws InterruptedException {

@@ -51,7 +51,8 @@ public record StoreSetting(
     /// Creates an optional setting without a default. Its environment variable is derived from its
     /// name.
     public static StoreSetting of(String name, Kind kind, String doc) {
-        return new StoreSetting(name, kind, List.of(), null, false, false, false, defaultVariable(name), doc);
+        return new StoreSetting(
+                name, kind, List.of(), null, false, false, false, defaultVariable(name), doc);
     }
 
     /// Creates an optional setting that takes one of the given words.

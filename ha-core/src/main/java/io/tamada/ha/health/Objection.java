@@ -17,21 +17,22 @@ public record Objection(Reason reason, String sentence) {
         OBSTACLE,
         /// In failsafe mode, only members whose consent the primary needs may be promoted.
         NOT_IN_FAILSAFE,
-        /// It is not listed in `/sync`. In quorum mode it can still be promoted if enough of the listed standbys
-        /// respond.
+        /// It is not listed in `/sync`. In quorum mode it can still be promoted if enough of the
+        /// listed standbys respond.
         NOT_SYNCHRONOUS,
         /// It receives no WAL. An election ignores this, because the source is gone by then.
         NO_WAL,
         /// It is too far behind.
         LAG,
-        /// One of its timelines has the same number as one of the leader's, but began with a different promotion.
+        /// One of its timelines has the same number as one of the leader's, but began with a
+        /// different promotion.
         OTHER_PROMOTION,
         /// It has not reached the cluster's timeline.
         OLD_TIMELINE,
         /// It has WAL beyond the point at which the cluster left its timeline.
         DIVERGED,
-        /// It is still replaying WAL of an earlier timeline, which may extend beyond the point at which the cluster
-        /// left that timeline.
+        /// It is still replaying WAL of an earlier timeline, which may extend beyond the point at
+        /// which the cluster left that timeline.
         REPLAYING,
         /// It cannot reach the DCS, so it cannot take the leader key.
         NO_DCS;

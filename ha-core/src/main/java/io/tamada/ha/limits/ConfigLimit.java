@@ -12,8 +12,8 @@ public final class ConfigLimit {
     public static final int CHARACTERS_MAX = 500_000;
     public static final int VALUES_MAX = 10_000;
 
-    /// The largest number of values that an agent can read, given that it keeps several copies of the configuration.
-    /// The copies share the scalars, so an object or a list counts double.
+    /// The largest number of values that an agent can read, given that it keeps several copies of
+    /// the configuration. The copies share the scalars, so an object or a list counts double.
     private static final int READABLE_MAX = 2 * Input.KEY_VALUES_MAX;
 
     /// The quotes and the separator of a key or a value.
@@ -89,8 +89,8 @@ public final class ConfigLimit {
                 + PUNCTUATION;
     }
 
-    /// Returns the length of a character in the DCS, which holds JSON with non-ASCII characters escaped, as Patroni
-    /// writes it.
+    /// Returns the length of a character in the DCS, which holds JSON with non-ASCII characters
+    /// escaped, as Patroni writes it.
     private static int escapedLength(int character) {
         return switch (character) {
             case '"', '\\', '\n', '\r', '\t', '\b', '\f' -> 2;

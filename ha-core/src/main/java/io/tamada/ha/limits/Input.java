@@ -5,14 +5,16 @@ public final class Input {
 
     public static final int BYTES_MAX = 4_000_000;
 
-    /// The maximum number of values in a YAML or JSON document. A value of two bytes can take a hundred once it is
-    /// parsed, so the size limit alone does not protect the heap.
+    /// The maximum number of values in a YAML or JSON document. A value of two bytes can take a
+    /// hundred once it is parsed, so the size limit alone does not protect the heap.
     public static final int VALUES_MAX = 100_000;
 
-    /// The maximum number of values in the JSON of a DCS key. It is lower, because an agent keeps several copies.
+    /// The maximum number of values in the JSON of a DCS key. It is lower, because an agent keeps
+    /// several copies.
     public static final int KEY_VALUES_MAX = 30_000;
 
-    /// The maximum number of lines in a file that Tamada or PostgreSQL has written. It also protects the heap.
+    /// The maximum number of lines in a file that Tamada or PostgreSQL has written. It also
+    /// protects the heap.
     public static final int LINES_MAX = 100_000;
 
     /// The maximum nesting depth of a configuration.

@@ -5,13 +5,13 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.settings.DynamicKeys;
 
-/// Keeps a cluster from becoming asynchronous by omission. In the DCS, an absent `synchronous_mode` means off. A user's
-/// file that leaves the setting out is not taken as consent to lose commits.
+/// Keeps a cluster from becoming asynchronous by omission. In the DCS, an absent `synchronous_mode`
+/// means off. A user's file that leaves the setting out is not taken as consent to lose commits.
 public final class ReplicationChoice {
     private ReplicationChoice() {}
 
-    /// Whether a dynamic configuration chooses its replication explicitly: it sets `synchronous_mode`,
-    /// `maximum_lag_on_failover` or `synchronous_standby_names`.
+    /// Whether a dynamic configuration chooses its replication explicitly: it sets
+    /// `synchronous_mode`, `maximum_lag_on_failover` or `synchronous_standby_names`.
     public static boolean isExplicitIn(ConfigDocument dynamic) {
         return setsSynchronousMode(dynamic)
                 || dynamic.at(DynamicKeys.MAXIMUM_LAG_ON_FAILOVER.name()) != null
@@ -26,10 +26,11 @@ public final class ReplicationChoice {
                 && !names.isBlank();
     }
 
-    /// Returns the replacement for the whole configuration. If it does not set `synchronous_mode`, the current
-    /// synchronous mode and its settings are carried over. Refusing it instead would break the programs that repeatedly
-    /// apply their `bootstrap.dcs`.
-    public static ConfigDocument withCurrentMode(ConfigDocument before, ConfigDocument replacement) {
+    /// Returns the replacement for the whole configuration. If it does not set `synchronous_mode`,
+    /// the current synchronous mode and its settings are carried over. Refusing it instead would
+    /// break the programs that repeatedly apply their `bootstrap.dcs`.
+    public static ConfigDocument withCurrentMode(
+            ConfigDocument before, ConfigDocument replacement) {
         if (!hasSynchronousMode(before) || setsSynchronousMode(replacement)) {
             return replacement;
         }
@@ -49,7 +50,8 @@ public final class ReplicationChoice {
                 && !String.valueOf(commit).matches("(?i)local|off|false|no|0");
     }
 
-    /// Ignores `standby_cluster`, because a standby cluster's synchronous mode takes effect after its promotion.
+    /// Ignores `standby_cluster`, because a standby cluster's synchronous mode takes effect after
+    /// its promotion.
     private static boolean hasSynchronousMode(ConfigDocument dynamic) {
         return !(ClusterSettings.of(dynamic.with("standby_cluster", null)).replication()
                 instanceof ReplicationMode.Asynchronous);

@@ -13,7 +13,8 @@ public final class SwitchoverWait {
 
     private SwitchoverWait() {}
 
-    /// Returns the longest wait. It is shorter for a request with a maximum gap, which is refused when the time is up.
+    /// Returns the longest wait. It is shorter for a request with a maximum gap, which is refused
+    /// when the time is up.
     public static Duration of(@Nullable Duration maxGap) {
         return Duration.ofSeconds(maxGap == null ? 60 : 20);
     }

@@ -6,12 +6,12 @@ import io.tamada.ha.model.internal.Values;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Handles a dynamic configuration that another client has stored, and that cannot be read because it is too large or
-/// not UTF-8.
+/// Handles a dynamic configuration that another client has stored, and that cannot be read because
+/// it is too large or not UTF-8.
 ///
-/// Members keep their last configuration. For a new member that is its `bootstrap.dcs`, under which it could be
-/// promoted in maintenance mode or without all commits. The settings that govern a promotion are therefore still taken
-/// from the DCS.
+/// Members keep their last configuration. For a new member that is its `bootstrap.dcs`, under which
+/// it could be promoted in maintenance mode or without all commits. The settings that govern a
+/// promotion are therefore still taken from the DCS.
 public final class UnreadConfig {
 
     /// The settings that govern a promotion.
@@ -34,8 +34,8 @@ public final class UnreadConfig {
 
     private UnreadConfig() {}
 
-    /// Returns the last configuration, updated with the settings that could be read. This never ends maintenance mode,
-    /// because the cluster would resume with settings that may be outdated.
+    /// Returns the last configuration, updated with the settings that could be read. This never
+    /// ends maintenance mode, because the cluster would resume with settings that may be outdated.
     public static ConfigDocument applyTo(ConfigDocument last, ConfigDocument unread) {
         ConfigDocument result = last;
         for (String name : unread.root().keySet()) {
@@ -49,7 +49,8 @@ public final class UnreadConfig {
 
     private static boolean applies(String name, @Nullable Object value, ConfigDocument last) {
         if (Input.isGarbled(String.valueOf(value))) {
-            // A standby cluster with a garbled source cannot replicate, but that is safer than promoting it.
+            // A standby cluster with a garbled source cannot replicate, but that is safer than
+            // promoting it.
             return name.equals("standby_cluster") && !ClusterSettings.of(last).isStandbyCluster();
         }
         return !name.equals("pause") || Values.bool(value).orElse(false);

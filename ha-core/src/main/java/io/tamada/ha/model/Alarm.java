@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public record Alarm(
         String code, Severity severity, @Nullable Instant since, String message, String remedy) {
 
-    /// The codes of the faults that disable only one member. The cluster's writes stop only if that member is the
-    /// leader.
+    /// The codes of the faults that disable only one member. The cluster's writes stop only if that
+    /// member is the leader.
     private static final Set<String> MEMBER_FAULTS =
             Set.of(
                     "storage_fault",
@@ -77,7 +77,8 @@ public record Alarm(
         return severity == Severity.CRITICAL || (!isNote() && MEMBER_FAULTS.contains(code));
     }
 
-    /// Returns this alarm as a standby publishes it: a critical fault that affects only this member becomes a warning.
+    /// Returns this alarm as a standby publishes it: a critical fault that affects only this member
+    /// becomes a warning.
     public Alarm onStandby() {
         return severity == Severity.CRITICAL && MEMBER_FAULTS.contains(code)
                 ? new Alarm(code, Severity.WARNING, since, message, remedy)

@@ -12,7 +12,8 @@ import java.time.Duration;
 /// @param grace how long the condition can be part of planned work; until then it is a note
 public record AlarmCode(String id, Severity severity, String title, Duration grace) {
 
-    /// A grace period that is long enough for a restart, a switchover or a reload of all members on a slow host.
+    /// A grace period that is long enough for a restart, a switchover or a reload of all members on
+    /// a slow host.
     public static final Duration SHORT_GRACE = Duration.ofSeconds(30);
 
     public static final AlarmCode STORAGE_FAULT =
@@ -139,7 +140,8 @@ public record AlarmCode(String id, Severity severity, String title, Duration gra
         return new AlarmCode(id, Severity.CRITICAL, title);
     }
 
-    /// Returns this code with a grace period: its findings are notes until they have lasted for the given time.
+    /// Returns this code with a grace period: its findings are notes until they have lasted for the
+    /// given time.
     public AlarmCode after(Duration time) {
         return new AlarmCode(id, severity, title, time);
     }

@@ -66,8 +66,9 @@ public record ClusterSettings(
         return new Reader(document).crossSite();
     }
 
-    /// Returns `archived_timeline`, the timeline up to which an operator has confirmed that the backups can be
-    /// restored. A number above the current timeline counts as 0, because a major upgrade begins again with timeline 1.
+    /// Returns `archived_timeline`, the timeline up to which an operator has confirmed that the
+    /// backups can be restored. A number above the current timeline counts as 0, because a major
+    /// upgrade begins again with timeline 1.
     public int archivedTimeline(Timeline current) {
         long confirmed = new Reader(document).amount(DynamicKeys.ARCHIVED_TIMELINE);
         return confirmed > current.value() ? 0 : (int) confirmed;
@@ -78,8 +79,8 @@ public record ClusterSettings(
         return of(document, new Reader(document));
     }
 
-    /// Every value is validated even if other settings make it irrelevant, so that a later change cannot expose an old
-    /// mistake.
+    /// Every value is validated even if other settings make it irrelevant, so that a later change
+    /// cannot expose an old mistake.
     private static ClusterSettings of(ConfigDocument document, Reader r) {
         HaTimings.Adjusted timings = r.timings();
         r.problems.addAll(timings.notes());
@@ -119,8 +120,8 @@ public record ClusterSettings(
         return of(document, r).problems().stream().filter(p -> !r.tolerated.contains(p)).toList();
     }
 
-    /// Returns the [#problems()] of a document by the name of their setting. The name is empty for timings that were
-    /// adjusted to be consistent.
+    /// Returns the [#problems()] of a document by the name of their setting. The name is empty for
+    /// timings that were adjusted to be consistent.
     public static Map<String, List<String>> problemsBySetting(ConfigDocument document) {
         Reader r = new Reader(document);
         return of(document, r).problems().stream()
@@ -204,7 +205,8 @@ public record ClusterSettings(
                     name,
                     "%s is not %s of at least %s%s: using %s"
                             .formatted(raw, form, min, limit, fallback));
-            // Kubernetes operators and Ansible playbooks write 0 or -1 for a setting that their user has left out.
+            // Kubernetes operators and Ansible playbooks write 0 or -1 for a setting that their
+            // user has left out.
             // Timings are excluded here, because they are raised to their minimum.
             if (min == key.min()
                     && read.isPresent()

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// The `/status` key. Only the leader writes it.
 ///
 /// @param optime the leader's last published WAL position; zero if unknown
-/// @param slots the positions of replication slots, by name. Names with a slash hold other data, so use
-///     [#slotPositions] to list the slots
+/// @param slots the positions of replication slots, by name. Names with a slash hold other data, so
+///   use [#slotPositions] to list the slots
 /// @param retainSlots the slots of recently seen members, which are retained while those members
 ///   are absent
 /// @param lineage the history that `optime` belongs to
@@ -27,8 +27,8 @@ public record ClusterStatus(
         Lineage lineage,
         @Nullable Reservation reservation) {
 
-    /// A timeline number that the lease holder reserves before it is promoted. Later promotions use higher numbers,
-    /// unless the reservation is withdrawn unused.
+    /// A timeline number that the lease holder reserves before it is promoted. Later promotions use
+    /// higher numbers, unless the reservation is withdrawn unused.
     public record Reservation(Timeline timeline, MemberName member) {}
 
     public static final ClusterStatus UNKNOWN = new ClusterStatus(Lsn.ZERO, Map.of(), Set.of());
@@ -57,8 +57,9 @@ public record ClusterStatus(
         return new ClusterStatus(optime, slots, retainSlots, lineage, value);
     }
 
-    /// Returns the position up to which the leader may have acknowledged commits, if all commits wait for its
-    /// synchronous standbys. Otherwise returns null, and any WAL up to `optime` may contain acknowledged commits.
+    /// Returns the position up to which the leader may have acknowledged commits, if all commits
+    /// wait for its synchronous standbys. Otherwise returns null, and any WAL up to `optime` may
+    /// contain acknowledged commits.
     public @Nullable Lsn acknowledged() {
         return slots.get(ACKNOWLEDGED);
     }
@@ -89,9 +90,9 @@ public record ClusterStatus(
         return new ClusterStatus(optime, all, retainSlots, lineage, reservation);
     }
 
-    /// Returns the end positions of the recent timelines whose successor was promoted with every acknowledged commit.
-    /// WAL beyond such a position on another member contains no commit that was acknowledged to a client. Nothing is
-    /// known about a timeline that is not listed.
+    /// Returns the end positions of the recent timelines whose successor was promoted with every
+    /// acknowledged commit. WAL beyond such a position on another member contains no commit that
+    /// was acknowledged to a client. Nothing is known about a timeline that is not listed.
     public Map<Timeline, Lsn> losslessEnds() {
         Map<Timeline, Lsn> ends = new TreeMap<>(Comparator.comparingInt(Timeline::value));
         slots.forEach((name, end) -> {

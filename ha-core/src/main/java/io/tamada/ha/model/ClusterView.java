@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param failsafe the members whose consent keeps the primary running while the DCS is unreachable
 /// @param problems one message, with the key, for each invalid value in the DCS
 /// @param upgrade the record of the last major upgrade; null if the key is missing or invalid
-/// @param unreadConfig if the configuration exists but is too large or not UTF-8, those of its settings that govern a
-///     promotion; otherwise null
+/// @param unreadConfig if the configuration exists but is too large or not UTF-8, those of its
+///   settings that govern a promotion; otherwise null
 public record ClusterView(
         Initialization initialization,
         @Nullable Versioned<ConfigDocument> config,

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param readsArchive whether a standby may fetch WAL and history files from an archive; true if
 ///   unknown
 /// @param lineage the promotions that lead to the data, whether or not the server is running
-/// @param newestTimeline the highest timeline number that the local history files show as used, so that a promotion
-///     needs a higher one; 0 if unknown
+/// @param newestTimeline the highest timeline number that the local history files show as used, so
+///   that a promotion needs a higher one; 0 if unknown
 public record DataFacts(
         Set<String> location,
         @Nullable TimelineHistory history,

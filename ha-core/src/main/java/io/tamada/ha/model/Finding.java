@@ -4,8 +4,8 @@ import io.tamada.ha.model.Alarm.Severity;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A problem that a check has found, and what to do about it. The check reports it for as long as it lasts. The agent
-/// publishes its own findings as [Alarm]s.
+/// A problem that a check has found, and what to do about it. The check reports it for as long as
+/// it lasts. The agent publishes its own findings as [Alarm]s.
 ///
 /// @param severity usually that of the code, but a check may choose another
 /// @param subject the member, setting or other thing that it is about; empty for the member or

@@ -97,7 +97,8 @@ public record MemberStatus(
         return extra.waitsForLease();
     }
 
-    /// Whether the standby is about to restart on its own initiative, or has done so and is not streaming again yet.
+    /// Whether the standby is about to restart on its own initiative, or has done so and is not
+    /// streaming again yet.
     public boolean claimsRestart() {
         return extra.claimsRestart();
     }
@@ -107,8 +108,9 @@ public record MemberStatus(
         return extra.lacksWal();
     }
 
-    /// Whether Tamada has taken this standby out of read balancing because it does not follow the leader. The
-    /// `noloadbalance` tag alone does not show that, because the user may have set it on a healthy standby.
+    /// Whether Tamada has taken this standby out of read balancing because it does not follow the
+    /// leader. The `noloadbalance` tag alone does not show that, because the user may have set it
+    /// on a healthy standby.
     public boolean isExcludedFromReads() {
         return tags.noLoadBalance()
                 && software() != null

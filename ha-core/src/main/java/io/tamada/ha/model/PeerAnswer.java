@@ -12,8 +12,9 @@ public sealed interface PeerAnswer {
     /// @param position the end of its WAL; zero if not reported
     /// @param timeline null if not reported
     /// @param watchdogFailed whether it cannot be promoted, for any reason
-    /// @param leaseGeneration identifies the leader lease after whose end the peer stopped its WAL receiver; positions
-    ///     of the same generation are final and comparable. Null if not reported, as with Patroni
+    /// @param leaseGeneration identifies the leader lease after whose end the peer stopped its WAL
+    ///   receiver; positions of the same generation are final and comparable. Null if not reported,
+    ///   as with Patroni
     /// @param replaying whether it is still replaying the WAL it had at startup, so that it has
     ///   more WAL than its position shows
     /// @param lineage the history that the position belongs to

@@ -25,14 +25,16 @@ public record PendingRestart(Map<String, Change> reasons) {
         return !reasons.isEmpty();
     }
 
-    /// Whether a change lowers a parameter that must be at least as high on a standby as on the primary, such as
-    /// `max_connections`. The primary must then restart before the standbys can apply it.
+    /// Whether a change lowers a parameter that must be at least as high on a standby as on the
+    /// primary, such as `max_connections`. The primary must then restart before the standbys can
+    /// apply it.
     public boolean lowersSharedLimit() {
         return reasons.keySet().stream()
                 .anyMatch(name -> isSharedLimit(name) && increase(name) < 0);
     }
 
-    /// Whether there is a change of any other kind, for which the standbys should restart before the primary.
+    /// Whether there is a change of any other kind, for which the standbys should restart before
+    /// the primary.
     public boolean needsStandbysFirst() {
         return reasons.keySet().stream()
                 .anyMatch(name -> !isSharedLimit(name) || increase(name) > 0);

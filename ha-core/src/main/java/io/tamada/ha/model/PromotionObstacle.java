@@ -15,8 +15,8 @@ public enum PromotionObstacle {
     UNRESPONSIVE,
     /// The member stays out of elections after a failed promotion.
     BACKOFF,
-    /// The member cannot reach the DCS. The other members wait for it for a limited time, and its WAL position still
-    /// counts in the election.
+    /// The member cannot reach the DCS. The other members wait for it for a limited time, and its
+    /// WAL position still counts in the election.
     DCS_UNREACHABLE,
     /// The data may lack commits that this member has confirmed: it is a copy, or its WAL has a
     /// gap.

@@ -3,8 +3,8 @@ package io.tamada.ha.model;
 /// An opaque version of a key. Revisions can be compared only for equality, and only within one
 /// DCS.
 ///
-/// @param isOfContent whether it is a digest of the value instead of a counter of writes, so that writing the same
-///     value again gives the same revision
+/// @param isOfContent whether it is a digest of the value instead of a counter of writes, so that
+///   writing the same value again gives the same revision
 public record Revision(String value, boolean isOfContent) {
 
     public Revision(String value) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param lost whether the slot is invalidated, and so retains nothing
 /// @param unproven whether the slot is a standby's copy of a logical slot whose source may have
 ///   removed required catalog rows; it could fail after a promotion
-/// @param expiring whether the slot has been inactive for a large part of `idle_replication_slot_timeout` (PostgreSQL
-///     18 and later)
+/// @param expiring whether the slot has been inactive for a large part of
+///   `idle_replication_slot_timeout` (PostgreSQL 18 and later)
 public record SlotFacts(
         boolean logical,
         boolean active,

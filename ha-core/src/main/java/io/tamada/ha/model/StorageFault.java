@@ -8,8 +8,9 @@ import java.time.Duration;
 /// @param problem a message for operators that states the fault and the action to take
 /// @param answers false if writes do not return at all, which may be a temporary stall
 /// @param elapsed the time since the fault was first detected
-/// @param detached whether the data directory or its PID file no longer belongs to the server. If that server is still
-///     running, it is [LocalPostgres.Unresponsive]: it may be serving clients, and can only be stopped.
+/// @param detached whether the data directory or its PID file no longer belongs to the server. If
+///   that server is still running, it is [LocalPostgres.Unresponsive]: it may be serving clients,
+///   and can only be stopped.
 public record StorageFault(String problem, boolean answers, Duration elapsed, boolean detached) {
 
     /// Creates the fault of a disk that still holds the server's data directory.

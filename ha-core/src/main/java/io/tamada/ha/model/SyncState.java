@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param leader the primary that wrote the key; null if synchronous replication is not active
 /// @param standbys the synchronous standbys, sorted
-/// @param quorum the number of other listed standbys that a candidate must reach; 0 in priority mode
+/// @param quorum the number of other listed standbys that a candidate must reach; 0 in priority
+///   mode
 public record SyncState(@Nullable MemberName leader, SortedSet<MemberName> standbys, int quorum) {
 
     /// An empty key, under which the asynchronous rules apply.

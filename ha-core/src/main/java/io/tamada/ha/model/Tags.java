@@ -84,8 +84,9 @@ public record Tags(Map<String, Object> all) {
         return new Tags(changed);
     }
 
-    /// Returns the tags to publish, omitting boolean tags that have no effect. A drained member also publishes
-    /// `nofailover`, `nosync` and `noloadbalance`, because Patroni and earlier releases do not know `drained`.
+    /// Returns the tags to publish, omitting boolean tags that have no effect. A drained member
+    /// also publishes `nofailover`, `nosync` and `noloadbalance`, because Patroni and earlier
+    /// releases do not know `drained`.
     public Tags published() {
         Map<String, Object> result = new LinkedHashMap<>();
         all.forEach((name, value) -> {

@@ -41,10 +41,11 @@ public record TimelineHistory(List<Switch> switches) {
 
     /// Returns this history with each timeline ending where the WAL really leaves it.
     ///
-    /// A recovery that follows a later timeline, but ends before that timeline begins, still records it as the parent
-    /// of the new one. The switch points in the history file then decrease. PostgreSQL assigns a position to the latest
-    /// timeline that begins at or before it, so a timeline ends no later than any that follows. The stored and
-    /// published history keeps the positions from the file.
+    /// A recovery that follows a later timeline, but ends before that timeline begins, still
+    /// records it as the parent of the new one. The switch points in the history file then
+    /// decrease. PostgreSQL assigns a position to the latest timeline that begins at or before it,
+    /// so a timeline ends no later than any that follows. The stored and published history keeps
+    /// the positions from the file.
     public TimelineHistory effective() {
         List<Switch> ends = new ArrayList<>(switches);
         for (int i = ends.size() - 2; i >= 0; i--) {

@@ -84,14 +84,16 @@ public sealed interface Decision {
     /// Check whether the local data can follow a source.
     record Compare(Rule rule, Upstream source) implements Decision {}
 
-    /// Request the cluster record of these peers: the latest state of the cluster that each has seen.
+    /// Request the cluster record of these peers: the latest state of the cluster that each has
+    /// seen.
     record AskRecords(Rule rule, Set<Peer> peers) implements Decision {
         public AskRecords {
             peers = Set.copyOf(peers);
         }
     }
 
-    /// Check whether the upstream server in the local recovery configuration still serves this cluster.
+    /// Check whether the upstream server in the local recovery configuration still serves this
+    /// cluster.
     record AskUpstream(Rule rule, Upstream source) implements Decision {}
 
     /// Read where the WAL of the stopped primary ends.

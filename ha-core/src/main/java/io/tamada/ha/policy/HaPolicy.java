@@ -9,8 +9,8 @@ import io.tamada.ha.policy.questions.Situation;
 import io.tamada.ha.policy.questions.WaitAlarms;
 import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.rules.DecisionContext;
-import io.tamada.ha.policy.rules.agent.CommonRules;
 import io.tamada.ha.policy.rules.agent.AgentShutdownRules;
+import io.tamada.ha.policy.rules.agent.CommonRules;
 import io.tamada.ha.policy.rules.agent.RequestRules;
 import io.tamada.ha.policy.rules.agent.RoutineWork;
 import io.tamada.ha.policy.rules.agent.TaskRules;
@@ -64,7 +64,8 @@ public final class HaPolicy {
             return d.step(upgradeDecision);
         }
         d.memory.waits = d.memory.waits.waits(seen, WaitAlarms.isWait(d, hold.rule()));
-        Finding missingWalAlarm = LocalProblems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
+        Finding missingWalAlarm =
+                LocalProblems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
         if (missingWalAlarm != null) {
             d.alarm(missingWalAlarm);
         }
@@ -142,7 +143,8 @@ public final class HaPolicy {
         Duration left = d.writeTimeLeft();
         if (!d.authority().isNone() && d.seen.isWritable()) {
             atMost = Durations.shorter(atMost, left.minus(LeaseMargins.stop(d.effectiveTtl())));
-            // A loop_wait that is valid for the ttl may leave no time to request failsafe consent once the watchdog's
+            // A loop_wait that is valid for the ttl may leave no time to request failsafe consent
+            // once the watchdog's
             // margin is subtracted.
             if (d.seen.watchdogMargin().isPositive()) {
                 atMost = Durations.shorter(atMost, d.effectiveTtl().dividedBy(3));

@@ -3,8 +3,8 @@ package io.tamada.ha.policy;
 import io.tamada.ha.model.HaTimings;
 import java.time.Duration;
 
-/// The safety margins before lease expiry, which ensure that PostgreSQL accepts no writes when the lease expires. They
-/// are reached in this order: [#stop], [#GUARD], [#KILL] and [#DEVICE].
+/// The safety margins before lease expiry, which ensure that PostgreSQL accepts no writes when the
+/// lease expires. They are reached in this order: [#stop], [#GUARD], [#KILL] and [#DEVICE].
 public final class LeaseMargins {
 
     /// The margin for fencing. An immediate shutdown followed by SIGKILL takes less than this.
@@ -39,8 +39,9 @@ public final class LeaseMargins {
         return stop(ttl).minus(GUARD).dividedBy(2);
     }
 
-    /// Returns the safety margin of a watchdog device. The margin is reduced if it would leave less time for a lease
-    /// renewal than the minimum ttl does, because the watchdog would then stop a healthy primary.
+    /// Returns the safety margin of a watchdog device. The margin is reduced if it would leave less
+    /// time for a lease renewal than the minimum ttl does, because the watchdog would then stop a
+    /// healthy primary.
     ///
     /// @param configured `watchdog.safety_margin`; -1 for half of the ttl
     public static Duration watchdog(Duration ttl, long configured) {
@@ -49,9 +50,9 @@ public final class LeaseMargins {
         return Duration.ofSeconds(Math.min(margin, largest));
     }
 
-    /// Returns the ttl from which the other margins are computed when a watchdog's margin ends the lease early. A
-    /// renewal is due after a third of the ttl. The result is the ttl that, without a watchdog, would leave the same
-    /// time for that renewal.
+    /// Returns the ttl from which the other margins are computed when a watchdog's margin ends the
+    /// lease early. A renewal is due after a third of the ttl. The result is the ttl that, without
+    /// a watchdog, would leave the same time for that renewal.
     public static Duration effectiveTtl(Duration ttl, Duration watchdogMargin) {
         return ttl.minusNanos(watchdogMargin.toNanos() / 2 * 3);
     }

@@ -18,8 +18,8 @@ import io.tamada.ha.policy.state.UpgradeState;
 import io.tamada.ha.policy.state.WaitState;
 import org.jspecify.annotations.Nullable;
 
-/// The state that the policy carries between HA cycles, with one immutable record for each subject. The update methods
-/// of a record return its next value, which the rules assign to the [Draft].
+/// The state that the policy carries between HA cycles, with one immutable record for each subject.
+/// The update methods of a record return its next value, which the rules assign to the [Draft].
 ///
 /// @param steppingDown null unless this member is giving up the lease or has just done so
 public record Memory(
@@ -57,7 +57,8 @@ public record Memory(
                     null,
                     UpgradeState.NONE);
 
-    /// Returns the memory of an agent that has just started and has read these cluster records from disk.
+    /// Returns the memory of an agent that has just started and has read these cluster records from
+    /// disk.
     public static Memory starting(StoredRecords stored) {
         Draft draft = new Draft(EMPTY);
         draft.cluster = ClusterState.starting(stored);
@@ -107,8 +108,8 @@ public record Memory(
             upgrade = from.upgrade;
         }
 
-        /// Forgets what is known about the local data and the cluster's WAL, because a major upgrade replaces both.
-        /// What is known about leases and failsafe consent is kept.
+        /// Forgets what is known about the local data and the cluster's WAL, because a major
+        /// upgrade replaces both. What is known about leases and failsafe consent is kept.
         public void forgetData() {
             agent = agent.withConfigured(null);
             waits = WaitState.NONE;

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// @param task the background task
 /// @param requests the pending operator requests, oldest first
 /// @param watchdogHealthy false if a required watchdog is unavailable
-/// @param watchdogMargin how long before their expiry the watchdog ends the lease and failsafe consent
+/// @param watchdogMargin how long before their expiry the watchdog ends the lease and failsafe
+///   consent
 /// @param facts what else is known about the server and its data
 /// @param upgrade the state of a major upgrade
 /// @param site the site of the local member; null for none

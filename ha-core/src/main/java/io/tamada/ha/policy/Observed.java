@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An [Observation] without the policy's memory. The records in that memory are updated from this interface, so none of
-/// them can read another.
+/// An [Observation] without the policy's memory. The records in that memory are updated from this
+/// interface, so none of them can read another.
 public interface Observed {
 
     MemberSettings me();
@@ -166,7 +166,8 @@ public interface Observed {
         return now() - sinceNanos >= ago.toNanos();
     }
 
-    /// Whether a condition has held for at least this long. A null `sinceNanos` means that it does not hold.
+    /// Whether a condition has held for at least this long. A null `sinceNanos` means that it does
+    /// not hold.
     default boolean hasLasted(@Nullable Long sinceNanos, Duration atLeast) {
         return sinceNanos != null && hasElapsed(sinceNanos, atLeast);
     }
@@ -185,8 +186,8 @@ public interface Observed {
         return !evidence().has(rule);
     }
 
-    /// Returns the time at which a condition began to hold; null if it does not hold. `before` is the result of the
-    /// previous call.
+    /// Returns the time at which a condition began to hold; null if it does not hold. `before` is
+    /// the result of the previous call.
     default @Nullable Long holdsSince(@Nullable Long before, boolean holds) {
         return holds ? Objects.requireNonNullElse(before, now()) : null;
     }
@@ -202,7 +203,8 @@ public interface Observed {
         return task() instanceof TaskView.Running(_, _, boolean cancelled) && cancelled;
     }
 
-    /// Whether the server is stopped, last ran as a primary, and has not been set up for recovery since.
+    /// Whether the server is stopped, last ran as a primary, and has not been set up for recovery
+    /// since.
     default boolean hasPrimaryData() {
         return postgres() instanceof LocalPostgres.Stopped stopped
                 && stopped.control() != null

@@ -19,17 +19,21 @@ final class PolicyStateUpdater {
         Observation seen = d.seen;
         Memory.Draft m = d.memory;
         if (seen.evidence().equals(Evidence.NONE)) {
-            // The rewind state is updated first, because it needs to know whether the previous cycle was paused.
+            // The rewind state is updated first, because it needs to know whether the previous
+            // cycle was paused.
             m.rewind = m.rewind.beginCycle(seen, m.agent.wasPaused());
             m.agent = m.agent.beginCycle(seen);
             m.start = m.start.beginCycle(seen);
             m.standby =
                     m.standby.beginCycle(
-                            seen, CopiedData.catchUpPosition(seen), ReadFitness.next(seen, m.standby));
+                            seen,
+                            CopiedData.catchUpPosition(seen),
+                            ReadFitness.next(seen, m.standby));
             m.election = m.election.beginCycle(seen);
             m.lease = m.lease.beginCycle(seen);
         }
-        // These updates run before every decision of a cycle, so that they include this member's own writes.
+        // These updates run before every decision of a cycle, so that they include this member's
+        // own writes.
         if (seen.store() instanceof StoreAnswer.Seen(ClusterView view)) {
             if (!view.isLeaderless() && m.cluster.lastHealthy() == null) {
                 m.requests = m.requests.restore(seen, view);

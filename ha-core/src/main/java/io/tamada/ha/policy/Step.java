@@ -11,7 +11,8 @@ import java.util.Set;
 /// @param says the message of the decision
 /// @param because the alternatives considered and why they were rejected
 /// @param warnings the entries of `because` that are logged as warnings
-/// @param alarms the entries of `because` that repeat an alarm; an alarm is logged only when it changes
+/// @param alarms the entries of `because` that repeat an alarm; an alarm is logged only when it
+///   changes
 /// @param facts keys and values that are stored in the journal for programs to read
 public record Step(
         Decision decision,

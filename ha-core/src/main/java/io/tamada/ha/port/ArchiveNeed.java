@@ -1,7 +1,7 @@
 package io.tamada.ha.port;
 
-/// How much WAL a standby may lack that the archive has. This determines how long its promotion waits for an archive
-/// that does not respond.
+/// How much WAL a standby may lack that the archive has. This determines how long its promotion
+/// waits for an archive that does not respond.
 public enum ArchiveNeed {
     /// The standby has all acknowledged commits.
     NONE,

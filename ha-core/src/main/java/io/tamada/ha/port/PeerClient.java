@@ -20,8 +20,8 @@ public interface PeerClient extends AutoCloseable {
     Map<MemberName, PeerAnswer> ask(Collection<Peer> peers, Deadline by)
             throws InterruptedException;
 
-    /// Requests the cluster state that the peers have recorded. Returns by the deadline, without the peers that did not
-    /// respond. Patroni and earlier releases respond with an empty record.
+    /// Requests the cluster state that the peers have recorded. Returns by the deadline, without
+    /// the peers that did not respond. Patroni and earlier releases respond with an empty record.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
@@ -48,8 +48,9 @@ public interface PeerClient extends AutoCloseable {
     /// Whether the peer returns any HTTP response, regardless of the status code.
     boolean isAlive(Peer peer, Deadline by) throws InterruptedException;
 
-    /// Sets the expected cluster after each read of the DCS. A response from a member of another cluster, or from a
-    /// member with another name, must then be treated as no response. Returns immediately.
+    /// Sets the expected cluster after each read of the DCS. A response from a member of another
+    /// cluster, or from a member with another name, must then be treated as no response. Returns
+    /// immediately.
     default void expectCluster(String scope, ClusterView view) {}
 
     /// Keeps connections to these peers open, so that a request in an election needs no handshake.

@@ -21,7 +21,8 @@ public final class PlatformThreads {
 
     private static final Duration IDLE = Duration.ofSeconds(2);
 
-    /// A separate thread group, because the creator's group could limit the priority, or be interrupted as a whole.
+    /// A separate thread group, because the creator's group could limit the priority, or be
+    /// interrupted as a whole.
     private static final ThreadGroup GROUP = new ThreadGroup(rootGroup(), "tamada");
 
     private PlatformThreads() {}
@@ -66,13 +67,15 @@ public final class PlatformThreads {
     /// callers must limit their number. An idle thread ends after two seconds, even without a
     /// shutdown.
     ///
-    /// If the operating system refuses another thread, the caller runs the task. PostgreSQL's backends can exhaust the
-    /// limit on processes, and the leader must not lose its lease because of that.
+    /// If the operating system refuses another thread, the caller runs the task. PostgreSQL's
+    /// backends can exhaust the limit on processes, and the leader must not lose its lease because
+    /// of that.
     public static ExecutorService pool(String name) {
         return pool(factory(name));
     }
 
-    /// Like [#pool(String)], but an idle thread is kept for the given time. The owner must shut the executor down.
+    /// Like [#pool(String)], but an idle thread is kept for the given time. The owner must shut the
+    /// executor down.
     public static ExecutorService pool(String name, Duration idle) {
         return pool(factory(name), idle);
     }

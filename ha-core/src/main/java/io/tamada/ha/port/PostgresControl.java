@@ -32,17 +32,19 @@ public interface PostgresControl extends AutoCloseable {
     /// Probes the server. This costs one short query if the server is running, and changes nothing.
     LocalPostgres look(Deadline by) throws InterruptedException;
 
-    /// Starts the maintenance work that the last [#look] has shown to be necessary, such as archiving WAL that a former
-    /// primary has left. Called after each probe, with its result. Blocks only for fencing.
+    /// Starts the maintenance work that the last [#look] has shown to be necessary, such as
+    /// archiving WAL that a former primary has left. Called after each probe, with its result.
+    /// Blocks only for fencing.
     ///
-    /// @return true if it has stopped processes that a dead postmaster left behind, so that the probe must be repeated
+    /// @return true if it has stopped processes that a dead postmaster left behind, so that the
+    ///   probe must be repeated
     default boolean maintain(LocalPostgres seen) {
         return false;
     }
 
-    /// Returns the running server of an earlier [#look] with its current WAL positions. May be called from any thread
-    /// at any time. Unless this is implemented, a member whose HA loop is blocked reports old positions, and a failover
-    /// in quorum mode can lose commits.
+    /// Returns the running server of an earlier [#look] with its current WAL positions. May be
+    /// called from any thread at any time. Unless this is implemented, a member whose HA loop is
+    /// blocked reports old positions, and a failover in quorum mode can lose commits.
     ///
     /// @return null if the server does not respond, or its role or timeline may have changed
     default @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
@@ -50,14 +52,16 @@ public interface PostgresControl extends AutoCloseable {
         return seen;
     }
 
-    /// Returns what is known in addition to the result of [#look]. Returns immediately and performs no disk I/O.
+    /// Returns what is known in addition to the result of [#look]. Returns immediately and performs
+    /// no disk I/O.
     default PostgresFacts facts() {
         return PostgresFacts.builder().build();
     }
 
-    /// Notifies the components that depend on the role, such as callbacks and poolers, whether this member is the
-    /// leader. The loss of leadership is announced before another member can accept writes. May be called from any
-    /// thread, also repeatedly with the same value. Returns immediately.
+    /// Notifies the components that depend on the role, such as callbacks and poolers, whether this
+    /// member is the leader. The loss of leadership is announced before another member can accept
+    /// writes. May be called from any thread, also repeatedly with the same value. Returns
+    /// immediately.
     default void announceRole(boolean leads) {}
 
     /// Returns the problems that need not stop the server, such as a rejected setting. They are
@@ -72,32 +76,34 @@ public interface PostgresControl extends AutoCloseable {
         return false;
     }
 
-    /// Sets the timelines of the cluster before each [#look]. A standby must not follow any other timeline, such as one
-    /// that a trial restore left in the archive. Returns immediately.
+    /// Sets the timelines of the cluster before each [#look]. A standby must not follow any other
+    /// timeline, such as one that a trial restore left in the archive. Returns immediately.
     ///
     /// @param timelines the oldest timelines may be omitted; empty if they are unknown
     default void expectTimelines(Set<Timeline> timelines) {}
 
-    /// Sets the cluster's system identifier before each [#look], so that nothing is copied from another cluster's
-    /// server that has taken a member's address. Returns immediately.
+    /// Sets the cluster's system identifier before each [#look], so that nothing is copied from
+    /// another cluster's server that has taken a member's address. Returns immediately.
     ///
     /// @param cluster null if it is unknown
     default void expectSystemId(@Nullable SystemId cluster) {}
 
-    /// Sets the leader's published status before each [#look]. The status shows which commits a rewind or a clone
-    /// discards, and whether they may have been acknowledged to clients. Returns immediately.
+    /// Sets the leader's published status before each [#look]. The status shows which commits a
+    /// rewind or a clone discards, and whether they may have been acknowledged to clients. Returns
+    /// immediately.
     default void expectStatus(ClusterStatus status) {}
 
-    /// Sets how much the next [PostgresTask.Promote] depends on the WAL archive. Called before each promotion, and
-    /// returns immediately.
+    /// Sets how much the next [PostgresTask.Promote] depends on the WAL archive. Called before each
+    /// promotion, and returns immediately.
     default void expectArchiveNeed(ArchiveNeed need) {}
 
-    /// Stores the origin durably with the data, so that a copy or a rewind replaces both. Unless this is implemented,
-    /// more elections wait for an operator after a restore of the DCS. Returns immediately.
+    /// Stores the origin durably with the data, so that a copy or a rewind replaces both. Unless
+    /// this is implemented, more elections wait for an operator after a restore of the DCS. Returns
+    /// immediately.
     default void storeTimelineOrigin(TimelineOrigin origin) {}
 
-    /// Resets [PostgresFacts#copied], because the data now contains all WAL that this member has confirmed. Returns
-    /// immediately.
+    /// Resets [PostgresFacts#copied], because the data now contains all WAL that this member has
+    /// confirmed. Returns immediately.
     default void caughtUp() {}
 
     /// Asks the [last upstream][PostgresFacts#lastUpstream] whether it still serves this cluster,
@@ -108,9 +114,9 @@ public interface PostgresControl extends AutoCloseable {
         return false;
     }
 
-    /// Reads where the WAL of a stopped primary ends, including the complete pages of an incomplete last record.
-    /// Changes nothing, and returns by the deadline. Unless this is implemented, data from a disk snapshot may be
-    /// mistaken for current data.
+    /// Reads where the WAL of a stopped primary ends, including the complete pages of an incomplete
+    /// last record. Changes nothing, and returns by the deadline. Unless this is implemented, data
+    /// from a disk snapshot may be mistaken for current data.
     ///
     /// @return null if that is unknown
     default @Nullable Lsn endOfWal(Deadline by) throws InterruptedException {
@@ -127,7 +133,8 @@ public interface PostgresControl extends AutoCloseable {
     /// Returns the changes that need a restart, once the server has this configuration. Returns
     /// immediately.
     ///
-    /// @return empty until the server has it. Unless this is implemented, the member never confirms a configuration
+    /// @return empty until the server has it. Unless this is implemented, the member never confirms
+    ///   a configuration
     default Optional<PendingRestart> pendingRestart(ClusterSettings cluster) {
         return Optional.empty();
     }
@@ -146,7 +153,8 @@ public interface PostgresControl extends AutoCloseable {
     /// @param connUrls returns the connection URLs that the members publish
     default void useMembers(Supplier<List<String>> connUrls) {}
 
-    /// Creates the storage for the member's record of the cluster state, which is kept with its data.
+    /// Creates the storage for the member's record of the cluster state, which is kept with its
+    /// data.
     ///
     /// @hidden
     @SuppressWarnings({"exports", "InvalidBlockTag"}) // Error Prone does not know `@hidden`.
@@ -174,8 +182,8 @@ public interface PostgresControl extends AutoCloseable {
     /// engine probes immediately. The call is only a hint.
     Subscription onChange(Runnable wakeUp);
 
-    /// Registers a callback that records destructive actions in the journal, such as dropping a slot, killing a process
-    /// or deleting data. It may be called on any thread.
+    /// Registers a callback that records destructive actions in the journal, such as dropping a
+    /// slot, killing a process or deleting data. It may be called on any thread.
     ///
     /// @hidden
     @SuppressWarnings({"exports", "InvalidBlockTag"}) // Error Prone does not know `@hidden`.

@@ -116,33 +116,35 @@ public final class PostgresFacts {
         return origin;
     }
 
-    /// Whether commits wait for a synchronous standby that is behind another standby. If a control does not report
-    /// this, a stalled standby is replaced only when its connection or its member key ends.
+    /// Whether commits wait for a synchronous standby that is behind another standby. If a control
+    /// does not report this, a stalled standby is replaced only when its connection or its member
+    /// key ends.
     public boolean commitsWait() {
         return commitsWait;
     }
 
-    /// Whether a setting of a role or a database may keep commits from waiting for a synchronous standby. A failover
-    /// then applies `maximum_lag_on_failover` to all WAL.
+    /// Whether a setting of a role or a database may keep commits from waiting for a synchronous
+    /// standby. A failover then applies `maximum_lag_on_failover` to all WAL.
     public boolean asynchronousDefaults() {
         return asynchronousDefaults;
     }
 
-    /// Returns the logical slots that survive a failover and whose consumers can receive changes before the synchronous
-    /// standbys do, either now or after a restart of this server as a standby; null if the server was not last seen as
-    /// a primary.
+    /// Returns the logical slots that survive a failover and whose consumers can receive changes
+    /// before the synchronous standbys do, either now or after a restart of this server as a
+    /// standby; null if the server was not last seen as a primary.
     public @Nullable List<String> slotsAhead() {
         return slotsAhead;
     }
 
-    /// Returns a standby's copies of logical slots that can be brought up to date only by copying them again. They are
-    /// kept until then, because they could still be used after a promotion.
+    /// Returns a standby's copies of logical slots that can be brought up to date only by copying
+    /// them again. They are kept until then, because they could still be used after a promotion.
     public List<String> outdatedSlots() {
         return outdatedSlots;
     }
 
-    /// Returns the fault that keeps the agent from reading the state of the data or from starting the server; null if
-    /// there is none. If none is reported, a control file that could not be read is considered damaged.
+    /// Returns the fault that keeps the agent from reading the state of the data or from starting
+    /// the server; null if there is none. If none is reported, a control file that could not be
+    /// read is considered damaged.
     public @Nullable HostFault hostFault() {
         return hostFault;
     }
@@ -172,8 +174,8 @@ public final class PostgresFacts {
         return lastUpstream;
     }
 
-    /// Returns the redo point of the running server's last checkpoint or restartpoint; null if it is unknown, in which
-    /// case slots do not retain the WAL that a rewind needs.
+    /// Returns the redo point of the running server's last checkpoint or restartpoint; null if it
+    /// is unknown, in which case slots do not retain the WAL that a rewind needs.
     public @Nullable Lsn redo() {
         return redo;
     }
@@ -183,8 +185,8 @@ public final class PostgresFacts {
         return walShortage;
     }
 
-    /// Returns the stored record of the replication slots; null if the control keeps none. Every slot that is not in
-    /// `ignore_slots` is then considered managed.
+    /// Returns the stored record of the replication slots; null if the control keeps none. Every
+    /// slot that is not in `ignore_slots` is then considered managed.
     public @Nullable SlotRecord slotRecord() {
         return slotRecord;
     }
@@ -200,8 +202,8 @@ public final class PostgresFacts {
         return walGap;
     }
 
-    /// Whether a bootstrap by this member would restore existing data, instead of creating an empty cluster. The other
-    /// members then leave the bootstrap to it.
+    /// Whether a bootstrap by this member would restore existing data, instead of creating an empty
+    /// cluster. The other members then leave the bootstrap to it.
     public boolean restores() {
         return restores;
     }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///   when slots only need advancing
 /// @param cleanXmin whether a leader is known, so that an inactive slot that holds back vacuum is
 ///   stale
-/// @param absent the slots of members that are not using them. If such a slot is wanted, other slots take precedence
-///     over it when `max_replication_slots` is reached. If it is not wanted, it would fill the disk, and is dropped
-///     even if a WAL sender holds it
+/// @param absent the slots of members that are not using them. If such a slot is wanted, other
+///   slots take precedence over it when `max_replication_slots` is reached. If it is not wanted, it
+///   would fill the disk, and is dropped even if a WAL sender holds it
 /// @param failoverOption whether a new logical slot gets the option `failover`, without which its
 ///   consumer cannot wait for standbys
 public record SlotPlan(
@@ -39,8 +39,9 @@ public record SlotPlan(
     public record Wanted(
             SlotDefinition definition, @Nullable Lsn position, boolean expectedActive) {
 
-        /// Whether the slot must be advanced, if only to its own position, so that PostgreSQL does not invalidate it as
-        /// idle. This applies to a slot that mirrors a slot on another server, as long as the original is valid.
+        /// Whether the slot must be advanced, if only to its own position, so that PostgreSQL does
+        /// not invalidate it as idle. This applies to a slot that mirrors a slot on another server,
+        /// as long as the original is valid.
         public boolean mustRenew(SlotFacts slot) {
             return slot.expiring() && !expectedActive && position != null && !position.isZero();
         }

@@ -8,8 +8,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// What a member remembers about the replication slots of its server. The current state is not enough: a slot that no
-/// member or setting needs may belong to the user, and a slot that the DCS does not list may have existed earlier.
+/// What a member remembers about the replication slots of its server. The current state is not
+/// enough: a slot that no member or setting needs may belong to the user, and a slot that the DCS
+/// does not list may have existed earlier.
 ///
 /// @param managed the slots that have belonged to a member or have been in the configuration
 /// @param ofPrimary the other slots that the server has, or had, as a primary
@@ -39,8 +40,8 @@ public record SlotRecord(Set<String> managed, Set<String> ofPrimary, Set<String>
         return new SlotRecord(nowManaged, ofPrimary, nowExisted);
     }
 
-    /// Returns the record after a probe. A slot that no longer exists is forgotten, so that the user can reuse its
-    /// name.
+    /// Returns the record after a probe. A slot that no longer exists is forgotten, so that the
+    /// user can reuse its name.
     public SlotRecord seen(LocalPostgres postgres, ClusterSettings settings) {
         LocalPostgres.Server server = postgres.running();
         if (server == null) {

@@ -18,9 +18,10 @@ public interface Watchdog extends AutoCloseable {
     /// and before the watchdog is armed.
     void keepAlive(long expiryNanos);
 
-    /// Returns how long before a lease of this duration expires in the DCS this watchdog must have fired. The engine
-    /// treats the lease and failsafe consent as ending that much earlier, also in [#keepAlive], so that it stops the
-    /// server first. The margin must leave time for the renewal that is due after a third of the ttl.
+    /// Returns how long before a lease of this duration expires in the DCS this watchdog must have
+    /// fired. The engine treats the lease and failsafe consent as ending that much earlier, also in
+    /// [#keepAlive], so that it stops the server first. The margin must leave time for the renewal
+    /// that is due after a third of the ttl.
     default Duration safetyMargin(Duration ttl) {
         return Duration.ZERO;
     }
@@ -37,8 +38,8 @@ public interface Watchdog extends AutoCloseable {
         return null;
     }
 
-    /// Called as soon as the engine has stopped the server, before it can start another. Close to the lease expiry, the
-    /// call of [#disable] in the next HA cycle may come too late.
+    /// Called as soon as the engine has stopped the server, before it can start another. Close to
+    /// the lease expiry, the call of [#disable] in the next HA cycle may come too late.
     default void serverStopped() {}
 
     /// Disarms the watchdog, because the server accepts no writes or the cluster is paused. Often

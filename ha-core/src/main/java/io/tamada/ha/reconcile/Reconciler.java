@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Tracks the differences between wanted and observed state for one kind of managed object.
 ///
-/// A difference ends only when a comparison no longer finds it, not when a correction reports success. Attempts are
-/// spaced by a growing delay, each new error is logged once, and a difference that outlasts the grace period becomes a
-/// [Finding] with the last error.
+/// A difference ends only when a comparison no longer finds it, not when a correction reports
+/// success. Attempts are spaced by a growing delay, each new error is logged once, and a difference
+/// that outlasts the grace period becomes a [Finding] with the last error.
 ///
-/// It has no thread: the owner calls [#reconcile] periodically. An owner whose corrections complete elsewhere calls
-/// [#observed] and [#failed] itself. It is thread-safe, and holds no lock while a step runs. A subject is any key that
-/// identifies one object, such as a slot name.
+/// It has no thread: the owner calls [#reconcile] periodically. An owner whose corrections complete
+/// elsewhere calls [#observed] and [#failed] itself. It is thread-safe, and holds no lock while a
+/// step runs. A subject is any key that identifies one object, such as a slot name.
 public final class Reconciler {
 
     private static final System.Logger LOG = System.getLogger(Reconciler.class.getName());
@@ -30,8 +30,9 @@ public final class Reconciler {
 
     /// Reads the actual state and compares it with the wanted state.
     public interface Comparison {
-        /// Returns a clause that names the object and how it differs; null if it is as wanted. A changed text resets
-        /// the retry delay, so it must not contain a number that keeps changing.
+        /// Returns a clause that names the object and how it differs; null if it is as wanted. A
+        /// changed text resets the retry delay, so it must not contain a number that keeps
+        /// changing.
         @Nullable String difference() throws Exception;
     }
 
@@ -62,8 +63,8 @@ public final class Reconciler {
         this.remedy = remedy;
     }
 
-    /// Compares, applies the correction if there is a difference and an attempt is due, and compares again. An
-    /// exception from either step counts as a failed attempt.
+    /// Compares, applies the correction if there is a difference and an attempt is due, and
+    /// compares again. An exception from either step counts as a failed attempt.
     ///
     /// @return whether the subject was observed to be as wanted
     public boolean reconcile(String subject, Comparison comparison, Correction correction)
@@ -152,7 +153,8 @@ public final class Reconciler {
         differences.keySet().retainAll(subjects);
     }
 
-    /// Returns a finding for each difference that has outlasted the grace period, ordered by subject.
+    /// Returns a finding for each difference that has outlasted the grace period, ordered by
+    /// subject.
     public synchronized List<Finding> problems() {
         return differences.values().stream()
                 .filter(difference -> difference.graceEnds().hasPassed())

@@ -1,5 +1,5 @@
-/// Keeps managed objects in the wanted state: compares, corrects, reads back, retries, and reports a difference that
-/// persists.
+/// Keeps managed objects in the wanted state: compares, corrects, reads back, retries, and reports
+/// a difference that persists.
 @NullMarked
 package io.tamada.ha.reconcile;
 

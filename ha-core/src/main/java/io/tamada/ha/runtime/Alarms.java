@@ -36,7 +36,8 @@ final class Alarms {
     /// How long a failed reinitialization is reported. The member may work correctly without it.
     private static final Duration FAILED_COPY_REPORT_TIME = Duration.ofHours(1);
 
-    /// The maximum number of alarms with one code. The component that reports them logs all of them.
+    /// The maximum number of alarms with one code. The component that reports them logs all of
+    /// them.
     private static final int SAME_CODE_MAX = 10;
 
     /// The maximum number of alarms with one code in the combined text.
@@ -47,7 +48,8 @@ final class Alarms {
 
     private static final Pattern NUMBERS = Pattern.compile("\\b\\d+\\b");
 
-    /// The placeholder for the cluster name in a remedy. The policy writes it, because it does not know the name.
+    /// The placeholder for the cluster name in a remedy. The policy writes it, because it does not
+    /// know the name.
     private static final Pattern CLUSTER = Pattern.compile("(tamadactl [a-z-]+) CLUSTER\\b");
 
     private final System.Logger log;
@@ -118,7 +120,8 @@ final class Alarms {
         return alarms;
     }
 
-    /// A former primary that may still accept writes puts data at risk, so it is not treated as a standby.
+    /// A former primary that may still accept writes puts data at risk, so it is not treated as a
+    /// standby.
     private static boolean isStandby(Observation seen) {
         return seen.anotherMemberLeads(seen.viewOrEmpty()) && !seen.postgres().mayAcceptWrites();
     }
@@ -155,8 +158,8 @@ final class Alarms {
         return alarm.is(AlarmCode.DCS_UNREACHABLE) || alarm.is(AlarmCode.DCS_NO_MAJORITY);
     }
 
-    /// Removes the numbers from a message, because durations and sizes change in every cycle while the problem stays
-    /// the same.
+    /// Removes the numbers from a message, because durations and sizes change in every cycle while
+    /// the problem stays the same.
     static String withoutNumbers(String text) {
         return NUMBERS.matcher(text).replaceAll("");
     }
@@ -195,6 +198,8 @@ final class Alarms {
             return LocalProblems.ofMissingCopy(failed.problem());
         }
         boolean recent = seen.now() - failed.atNanos() < FAILED_COPY_REPORT_TIME.toNanos();
-        return failed.isReinitialize() && recent ? LocalProblems.ofFailedCopy(seen, failed.problem()) : null;
+        return failed.isReinitialize() && recent
+                ? LocalProblems.ofFailedCopy(seen, failed.problem())
+                : null;
     }
 }

@@ -43,9 +43,9 @@ final class Deadlines {
         return Deadline.after(time, most).within(atLeast(MIN_TIMEOUT, atLeast(half, own)));
     }
 
-    /// Returns the deadline for acquiring the lease, which takes several requests. It allows extra time, because an
-    /// attempt that times out may still renew the leader key, and so keep all members from leading. It ends early
-    /// enough to leave part of the lease for the promotion.
+    /// Returns the deadline for acquiring the lease, which takes several requests. It allows extra
+    /// time, because an attempt that times out may still renew the leader key, and so keep all
+    /// members from leading. It ends early enough to leave part of the lease for the promotion.
     Deadline acquisition(ClusterSettings settings) {
         if (timeUntilStop(settings) != null) {
             return store(settings);
@@ -80,7 +80,8 @@ final class Deadlines {
                 : Duration.ofNanos(until - time.nanos()).minus(stopMargin(settings));
     }
 
-    /// Returns how long before its lease or failsafe consent expires this member begins to stop PostgreSQL.
+    /// Returns how long before its lease or failsafe consent expires this member begins to stop
+    /// PostgreSQL.
     Duration stopMargin(ClusterSettings settings) {
         Duration ttl = settings.timings().ttl();
         return LeaseMargins.stop(LeaseMargins.effectiveTtl(ttl, watchdog.safetyMargin(ttl)));

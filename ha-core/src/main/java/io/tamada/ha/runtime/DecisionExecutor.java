@@ -74,7 +74,8 @@ final class DecisionExecutor {
             case Decision.AskPeers(_, var asked) -> {
                 Map<MemberName, PeerAnswer> answers = ask(asked, seen);
                 if (answers == null) {
-                    // Another member has won the election. Discard the evidence, which belongs to the earlier view of
+                    // Another member has won the election. Discard the evidence, which belongs to
+                    // the earlier view of
                     // the DCS.
                     observer.readAgain();
                     observer.postgresChanged();
@@ -89,7 +90,9 @@ final class DecisionExecutor {
                 evidence = evidence.withDivergence(source, found);
             }
             case Decision.AskRecords(_, var asked) ->
-                    outcome = new Outcome.OfRecords(context.peers().records(asked, peerDeadline(seen)));
+                    outcome =
+                            new Outcome.OfRecords(
+                                    context.peers().records(asked, peerDeadline(seen)));
             case Decision.AskUpstream(_, Upstream source) ->
                     outcome =
                             new Outcome.OfUpstream(
@@ -100,7 +103,8 @@ final class DecisionExecutor {
             case Decision.AskSlots(_, Upstream leader, var slots) ->
                     outcome =
                             new Outcome.OfOrder(
-                                    context.postgres().checkSlotCopy(leader, slots, peerDeadline(seen)));
+                                    context.postgres()
+                                            .checkSlotCopy(leader, slots, peerDeadline(seen)));
             case Decision.Coordinate(_, CoordinationStep step) -> outcome = coordinate(step, seen);
             case Decision.Operate(_, var order) -> {
                 observer.postgresChanged();
@@ -173,7 +177,8 @@ final class DecisionExecutor {
                 yield Outcome.NONE;
             }
             case CoordinationStep.Write(DcsEntry entry, Precondition when) ->
-                    new Outcome.OfWrite(markUnreachableIfUnknown(write(entry, when, dcsDeadline(seen))));
+                    new Outcome.OfWrite(
+                            markUnreachableIfUnknown(write(entry, when, dcsDeadline(seen))));
             case CoordinationStep.Delete(DcsKey key, Precondition when) -> {
                 WriteResult result = context.store().delete(key, when, dcsDeadline(seen));
                 if (result.isApplied()) {
@@ -261,7 +266,8 @@ final class DecisionExecutor {
 
     // ---- peers
 
-    /// @return the responses of the peers; null if they were asked for an election that has ended meanwhile
+    /// @return the responses of the peers; null if they were asked for an election that has ended
+    ///   meanwhile
     private @Nullable Map<MemberName, PeerAnswer> ask(Collection<Peer> asked, Observation seen)
             throws InterruptedException {
         boolean elects =
@@ -277,14 +283,16 @@ final class DecisionExecutor {
             throws InterruptedException {
         FailsafePing ping = ping(seen, ask);
         String refusal = ask.majority() ? voteState.giveConsent(ping, ask.lasts()) : null;
-        return withOwnConsent(context.peers().failsafe(ping, ask.peers(), peerDeadline(seen)), refusal);
+        return withOwnConsent(
+                context.peers().failsafe(ping, ask.peers(), peerDeadline(seen)), refusal);
     }
 
     private Map<MemberName, Consent> votes(Decision.AskVotes ask, Observation seen)
             throws InterruptedException {
         Candidacy mine = new Candidacy(context.name(), ask.lasts());
         String refusal = voteState.vote(mine);
-        return withOwnConsent(context.peers().votes(mine, ask.peers(), peerDeadline(seen)), refusal);
+        return withOwnConsent(
+                context.peers().votes(mine, ask.peers(), peerDeadline(seen)), refusal);
     }
 
     /// Adds this member's own response to those of the peers.

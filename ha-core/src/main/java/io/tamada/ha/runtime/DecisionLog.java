@@ -115,15 +115,16 @@ final class DecisionLog {
         return message + " [rule=" + step.decision().rule().label() + "]";
     }
 
-    /// Returns a key that changes when the "no action" line must be logged again; empty for other decisions.
+    /// Returns a key that changes when the "no action" line must be logged again; empty for other
+    /// decisions.
     private static String heartbeat(Observation seen, Step step) {
         return HEARTBEATS.contains(step.decision().rule())
                 ? Alarms.withoutNumbers(seen.settings().paused() + step.says() + step.because())
                 : "";
     }
 
-    /// Returns how often an unchanged state is logged: once per `loop_wait`, or once a minute for "no action" and while
-    /// the DCS is unreachable.
+    /// Returns how often an unchanged state is logged: once per `loop_wait`, or once a minute for
+    /// "no action" and while the DCS is unreachable.
     private static Duration interval(Observation seen, Rule rule) {
         return HEARTBEATS.contains(rule) || seen.store() instanceof StoreAnswer.Silent
                 ? Duration.ofMinutes(1)

@@ -60,7 +60,8 @@ final class ElectionRequests {
         }
     }
 
-    /// The view that is read here is not used for the election, because the election's other inputs are older.
+    /// The view that is read here is not used for the election, because the election's other inputs
+    /// are older.
     private boolean hasLeader(Deadline by) throws InterruptedException {
         return context.store().readRecent(by) instanceof ReadResult.Seen(ClusterView view)
                 && !view.isLeaderless();

@@ -10,8 +10,9 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Observation;
 
-/// Warms up the election code. It runs the policy once on a simulated switchover to this standby, and discards the
-/// result. The JVM then loads and links the election rules now, and not while clients wait for a primary.
+/// Warms up the election code. It runs the policy once on a simulated switchover to this standby,
+/// and discards the result. The JVM then loads and links the election rules now, and not while
+/// clients wait for a primary.
 final class ElectionWarmUp {
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");

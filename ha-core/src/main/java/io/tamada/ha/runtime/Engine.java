@@ -65,7 +65,8 @@ public final class Engine {
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
     private final AtomicLong memberRefreshAt;
 
-    /// Whether the next change of a member key will be this leader's own publication of its lease renewal.
+    /// Whether the next change of a member key will be this leader's own publication of its lease
+    /// renewal.
     private final AtomicBoolean ownHeartbeat = new AtomicBoolean();
 
     private volatile long lastCycleNanos;

@@ -23,7 +23,8 @@ final class Events {
         return () -> listeners.remove(listener);
     }
 
-    /// Queues an event, which fixes its position in the order. The next [#deliver] passes it to the listeners.
+    /// Queues an event, which fixes its position in the order. The next [#deliver] passes it to the
+    /// listeners.
     void add(HaEvent event) {
         queued.add(event);
     }

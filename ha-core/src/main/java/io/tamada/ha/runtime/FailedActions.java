@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reports the actions that fail in consecutive HA cycles.
 ///
-/// The policy repeats an action for as long as it is needed. A cycle in which the action does not fail therefore ends
-/// the report.
+/// The policy repeats an action for as long as it is needed. A cycle in which the action does not
+/// fail therefore ends the report.
 final class FailedActions {
 
     private static final Duration GRACE = Duration.ofSeconds(15);
@@ -66,7 +66,8 @@ final class FailedActions {
                 kind.failed(subject, TextLimit.abbreviate(error));
                 failed.add(subject);
             } else if (outcome instanceof Outcome.OfWrite(WriteResult.Refused(String reason))) {
-                // A single refusal means that another writer was faster, and is not logged as an error.
+                // A single refusal means that another writer was faster, and is not logged as an
+                // error.
                 writes.observed(subject, "the DCS refuses the action " + subject + ": " + reason);
                 failed.add(subject);
             }

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// This makes a majority sufficient: a majority that consents to a primary and a majority that
 /// votes for its successor share at least one member, which cannot do both.
 ///
-/// The state is lost when the agent restarts. After a start, the member therefore gives no vote, and no consent in
-/// quorum mode, until any earlier commitment must have expired. Thread-safe: REST threads and the HA loop use it.
+/// The state is lost when the agent restarts. After a start, the member therefore gives no vote,
+/// and no consent in quorum mode, until any earlier commitment must have expired. Thread-safe: REST
+/// threads and the HA loop use it.
 final class FailsafeVoteState {
 
     private final MemberName me;

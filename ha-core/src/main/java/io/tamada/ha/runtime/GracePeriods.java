@@ -16,14 +16,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Downgrades a member's findings to notes while they are within their grace period. Used only by the engine thread.
+/// Downgrades a member's findings to notes while they are within their grace period. Used only by
+/// the engine thread.
 final class GracePeriods {
 
     /// Hosts that are switched on together start their agents within this time.
     private static final Duration START = Duration.ofMinutes(1);
 
-    /// For how long each condition was present, minus the time for which it was absent. An intermittent fault thus uses
-    /// up its grace period too. A finding that is reported as a note counts as absent.
+    /// For how long each condition was present, minus the time for which it was absent. An
+    /// intermittent fault thus uses up its grace period too. A finding that is reported as a note
+    /// counts as absent.
     private final Map<AlarmCode, Long> lasted = new HashMap<>();
 
     private Set<AlarmCode> present = Set.of();
@@ -40,7 +42,8 @@ final class GracePeriods {
 
     /// Returns the findings of one HA cycle, each with the severity that it has now.
     ///
-    /// @param wait the finding, if any, that only reports that the member has been waiting for a long time
+    /// @param wait the finding, if any, that only reports that the member has been waiting for a
+    ///   long time
     List<Finding> apply(Observation seen, List<Finding> all, @Nullable Finding wait) {
         long now = seen.now();
         if (firstCycle == null) {

@@ -33,8 +33,9 @@ final class Journal {
     private static final int ENTRIES_MAX = 1000;
     private static final int RECORDED_MAX = 100;
 
-    /// The heap budget for recorded decisions. Each holds the configuration, the slots and the timelines that it saw,
-    /// so fewer are kept in a large cluster. This also limits the size of the response that lists them.
+    /// The heap budget for recorded decisions. Each holds the configuration, the slots and the
+    /// timelines that it saw, so fewer are kept in a large cluster. This also limits the size of
+    /// the response that lists them.
     private static final long RECORDED_BYTES = 2 << 20;
 
     private static final long ITEM_BYTES = 200;
@@ -110,8 +111,8 @@ final class Journal {
         }
     }
 
-    /// Records a destructive action. The same action is not recorded again if it has failed, or if the newest entry is
-    /// of the same kind.
+    /// Records a destructive action. The same action is not recorded again if it has failed, or if
+    /// the newest entry is of the same kind.
     synchronized void note(Instant at, ServerAction action) {
         counts.merge(action.id(), 1L, Long::sum);
         if (action.equals(lastActions.put(action.id(), action))

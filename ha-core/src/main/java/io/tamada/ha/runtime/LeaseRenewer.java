@@ -66,7 +66,8 @@ final class LeaseRenewer {
     /// When PostgreSQL must no longer accept writes; null if there is no such deadline.
     private @Nullable Long writeDeadline;
 
-    /// The expiry of the lease at the last step, which reveals a lease that began and ended between two steps.
+    /// The expiry of the lease at the last step, which reveals a lease that began and ended between
+    /// two steps.
     private @Nullable Long lastLeaseExpiry;
 
     private long fencedDeadline;
@@ -125,20 +126,25 @@ final class LeaseRenewer {
         if (now - keeper.renewalDueNanos() < 0) {
             return Math.min(keeper.renewalDueNanos(), guardAt);
         }
-        // A leader that is stepping down after a failure stops renewing sooner. Its loop may be blocked on a failed
+        // A leader that is stepping down after a failure stops renewing sooner. Its loop may be
+        // blocked on a failed
         // disk and unable to release the lease, and nothing is gained by keeping it.
-        if (now - loop.lastCycleNanos() > loop.ttl().toNanos() / (loop.isSteppingDownAfterFailure() ? 3 : 1)) {
+        if (now - loop.lastCycleNanos()
+                > loop.ttl().toNanos() / (loop.isSteppingDownAfterFailure() ? 3 : 1)) {
             return Math.min(now + retryDelay().toNanos(), guardAt);
         }
         return renew(guardAt);
     }
 
-    /// Returns when PostgreSQL must stop accepting writes. The deadline advances with every renewal and consent. A past
-    /// deadline still applies, because this thread may be late after a host suspend or CPU starvation. A lease that was
-    /// released before its expiry leaves no deadline.
+    /// Returns when PostgreSQL must stop accepting writes. The deadline advances with every renewal
+    /// and consent. A past deadline still applies, because this thread may be late after a host
+    /// suspend or CPU starvation. A lease that was released before its expiry leaves no deadline.
     private @Nullable Long writeDeadlineAt(long now) {
         Long leaseExpiry = keeper.expiryNanos();
-        Long before = leaseExpiry == null || leaseExpiry.equals(lastLeaseExpiry) ? writeDeadline : leaseExpiry;
+        Long before =
+                leaseExpiry == null || leaseExpiry.equals(lastLeaseExpiry)
+                        ? writeDeadline
+                        : leaseExpiry;
         lastLeaseExpiry = leaseExpiry;
         WriteAuthority authority = loop.authority();
         if (authority.remainingAt(now).isPositive()) {

@@ -120,8 +120,8 @@ final class MemberKey {
         return own.build();
     }
 
-    /// Returns the lease to publish. A lost lease is still published until the server has stopped, but a released lease
-    /// is not.
+    /// Returns the lease to publish. A lost lease is still published until the server has stopped,
+    /// but a released lease is not.
     private @Nullable HeldLease leaseToPublish(Observation seen, Memory memory) {
         SteppingDown down = memory.steppingDown();
         boolean over =

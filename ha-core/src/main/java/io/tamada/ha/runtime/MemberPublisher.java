@@ -44,8 +44,8 @@ final class MemberPublisher {
     /// @param view the DCS state in this cycle
     /// @param now the status to publish
     /// @param leads whether lease renewals already keep the session alive
-    /// @param by supplies a new deadline for each request, because on a slow link two requests do not fit into one
-    ///     timeout
+    /// @param by supplies a new deadline for each request, because on a slow link two requests do
+    ///   not fit into one timeout
     void publish(
             ClusterView view,
             MemberStatus now,
@@ -54,7 +54,10 @@ final class MemberPublisher {
             Duration loopWait,
             Supplier<Deadline> by)
             throws InterruptedException {
-        if (!leads && hasSession() && isSessionRenewalDue(ttl, loopWait) && !renewSession(ttl, by.get())) {
+        if (!leads
+                && hasSession()
+                && isSessionRenewalDue(ttl, loopWait)
+                && !renewSession(ttl, by.get())) {
             // The DCS is unreachable. Retry in the next cycle.
             return;
         }
@@ -71,7 +74,9 @@ final class MemberPublisher {
 
     /// Renews the session in the middle of a cycle, once a third of its ttl has passed.
     void keepSession(Duration ttl, Deadline by) throws InterruptedException {
-        if (hasSession() && published != null && time.nanos() - sessionRenewedAt >= ttl.toNanos() / 3) {
+        if (hasSession()
+                && published != null
+                && time.nanos() - sessionRenewedAt >= ttl.toNanos() / 3) {
             boolean _ = renewSession(ttl, by);
         }
     }

@@ -227,8 +227,9 @@ final class Observer {
         return seen;
     }
 
-    /// Treats the DCS as unreachable if its last response is older than the ttl, as after a host suspend. Another
-    /// member's lease may have begun and expired in that time, so the old view of the leader key proves nothing.
+    /// Treats the DCS as unreachable if its last response is older than the ttl, as after a host
+    /// suspend. Another member's lease may have begun and expired in that time, so the old view of
+    /// the leader key proves nothing.
     private void discardStaleView(long now) {
         if (store instanceof StoreAnswer.Seen && isViewStale(now)) {
             store = new StoreAnswer.Silent("the last response is older than ttl");
@@ -277,7 +278,8 @@ final class Observer {
         return renewals.mayBeRenewal(now);
     }
 
-    /// Returns this member's current right to accept writes, including the latest renewal. Thread-safe.
+    /// Returns this member's current right to accept writes, including the latest renewal.
+    /// Thread-safe.
     WriteAuthority authority() {
         LeaseKeeper keeper = context.keeper();
         return WriteAuthority.of(keeper.current(), keeper.wasRefused(), leaseState);

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// and the old primary would stop with the loss of the majority.
 final class OldAgents {
 
-    /// Matches only versions that were released, because 0.6.0 publishes the application's version when it runs in an
-    /// application's self-contained jar.
+    /// Matches only versions that were released, because 0.6.0 publishes the application's version
+    /// when it runs in an application's self-contained jar.
     private static final Pattern UNSUPPORTED =
             Pattern.compile("tamada 0\\.(1\\.0-SNAPSHOT|[2-5]\\.0)");
 

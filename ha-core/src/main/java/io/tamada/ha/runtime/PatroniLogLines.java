@@ -10,8 +10,8 @@ import java.util.Objects;
 /// agent's own line, which carries the rule ID.
 final class PatroniLogLines {
 
-    /// Patroni's line for a failed DCS request. It is logged as a warning, because a restart of the DCS causes it too.
-    /// [Alarms] logs it as an error once the outage becomes an alarm.
+    /// Patroni's line for a failed DCS request. It is logged as a warning, because a restart of the
+    /// DCS causes it too. [Alarms] logs it as an error once the outage becomes an alarm.
     static final String DCS_FAILS = "Error communicating with DCS";
 
     private final System.Logger log;

@@ -11,7 +11,8 @@ final class RefreshRateLimiter {
     private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
     private static final int BURST = 30;
 
-    /// The time at which the token bucket is full again, at one token per interval. Written only by the HA loop.
+    /// The time at which the token bucket is full again, at one token per interval. Written only by
+    /// the HA loop.
     private volatile long bucketFullNanos;
 
     RefreshRateLimiter(long now) {

@@ -3,8 +3,9 @@ package io.tamada.ha.runtime;
 import io.tamada.ha.policy.state.Heartbeat;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which changes of member keys a standby reads at once. It must see each lease renewal of the leader as soon
-/// as it is published, because it measures the lease from then. Other changes can wait.
+/// Decides which changes of member keys a standby reads at once. It must see each lease renewal of
+/// the leader as soon as it is published, because it measures the lease from then. Other changes
+/// can wait.
 final class RenewalTiming {
 
     private volatile @Nullable Heartbeat last;

@@ -69,8 +69,8 @@ final class Requests {
         }
     }
 
-    /// Answers a running reinitialize request early, because its task can take hours. It is answered when the task has
-    /// passed its checks, or when the checks take too long.
+    /// Answers a running reinitialize request early, because its task can take hours. It is
+    /// answered when the task has passed its checks, or when the checks take too long.
     ///
     /// @param acted whether the task has begun to change the server or its data
     synchronized void observe(TaskView task, boolean acted) {

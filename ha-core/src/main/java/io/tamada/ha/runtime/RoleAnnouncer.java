@@ -10,11 +10,12 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import org.jspecify.annotations.Nullable;
 
-/// The only source from which events, callbacks and the pooler learn whether this member is the leader. The answer is
-/// derived from the `WriteAuthority`.
+/// The only source from which events, callbacks and the pooler learn whether this member is the
+/// leader. The answer is derived from the `WriteAuthority`.
 ///
-/// The loss of leadership cannot wait for the end of an HA cycle, because the cycle may be waiting for the DCS. It is
-/// therefore announced before the lease is released, and by the lease renewer before the lease expires.
+/// The loss of leadership cannot wait for the end of an HA cycle, because the cycle may be waiting
+/// for the DCS. It is therefore announced before the lease is released, and by the lease renewer
+/// before the lease expires.
 final class RoleAnnouncer {
     private final EngineContext context;
     private final Observer observer;
@@ -112,8 +113,8 @@ final class RoleAnnouncer {
         events.deliver();
     }
 
-    /// Returns the role to announce. Without a lease or failsafe consent that is never a leading role, even if the
-    /// server is still a primary.
+    /// Returns the role to announce. Without a lease or failsafe consent that is never a leading
+    /// role, even if the server is still a primary.
     private MemberRole roleToAnnounce(boolean hasAuthority, MemberRole observed) {
         if (hasAuthority || staysPrimary()) {
             return observed;

@@ -78,8 +78,9 @@ final class StatusPublisher {
                 : last;
     }
 
-    /// Records that the server is being stopped without the HA loop, which may be blocked permanently. The status must
-    /// show the stop, because the other members elect no leader while this one reports a primary.
+    /// Records that the server is being stopped without the HA loop, which may be blocked
+    /// permanently. The status must show the stop, because the other members elect no leader while
+    /// this one reports a primary.
     void fenced() {
         fencedInCycle = cyclesStarted.get();
     }
@@ -174,8 +175,9 @@ final class StatusPublisher {
         }
     }
 
-    /// Renews the DCS session before a cycle waits for other members. A standby's key could expire during several
-    /// timeouts in a row, and the leader would then consider the standby lost and commit without it.
+    /// Renews the DCS session before a cycle waits for other members. A standby's key could expire
+    /// during several timeouts in a row, and the leader would then consider the standby lost and
+    /// commit without it.
     void beforeWait(Observation seen) throws InterruptedException {
         if (seen.store() instanceof StoreAnswer.Seen
                 && seen.lease() == null
@@ -185,8 +187,9 @@ final class StatusPublisher {
         }
     }
 
-    /// Whether this standby has replayed the first commit after a major upgrade, and its member key does not show that
-    /// yet. Positions are normally published once per `loop_wait`, but the upgrade waits for this one.
+    /// Whether this standby has replayed the first commit after a major upgrade, and its member key
+    /// does not show that yet. Positions are normally published once per `loop_wait`, but the
+    /// upgrade waits for this one.
     private static boolean hasUnpublishedUpgrade(Observation seen) {
         UpgradeRecord record = seen.upgrade().record();
         MemberStatus key = seen.viewOrEmpty().member(seen.me().name());
@@ -208,10 +211,16 @@ final class StatusPublisher {
         HaStatus before = status;
         boolean leads = snapshots.expiryNanos(step) != null;
         if (leads != (before.leaseExpiryNanos() != null)
-                || !snapshots.reportedPostgres(seen).getClass().equals(before.postgres().getClass())) {
+                || !snapshots
+                        .reportedPostgres(seen)
+                        .getClass()
+                        .equals(before.postgres().getClass())) {
             var end =
                     new StatusSnapshots.CycleEnd(
-                            before.cycleEndNanos(), before.nextCycleNanos(), before.turnTimes(), null);
+                            before.cycleEndNanos(),
+                            before.nextCycleNanos(),
+                            before.turnTimes(),
+                            null);
             status = snapshots.of(seen, step, end);
             if (seen.lease() != null
                     && seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, var result)

@@ -81,8 +81,8 @@ final class StatusSnapshots {
                 .build();
     }
 
-    /// Returns the expiry of leadership to report. It is null as soon as the decision is to release the lease, so that
-    /// health checks fail before the release.
+    /// Returns the expiry of leadership to report. It is null as soon as the decision is to release
+    /// the lease, so that health checks fail before the release.
     @Nullable Long expiryNanos(Step step) {
         return RoleAnnouncer.releases(step.decision()) ? null : observer.expiryNanos();
     }
@@ -119,7 +119,8 @@ final class StatusSnapshots {
                 memory.requests().syncDutyReleasedAtNanos() == null
                         ? inForce
                         : inForce.withNoSync();
-        Set<PromotionObstacle> obstacles = suspended ? Set.of() : PromotionObstacles.of(seen, memory);
+        Set<PromotionObstacle> obstacles =
+                suspended ? Set.of() : PromotionObstacles.of(seen, memory);
         TaskView task = tasks.view();
         if (task instanceof TaskView.Running(PostgresTask.Reinitialize _, _, _)) {
             alarms.copyBegins();

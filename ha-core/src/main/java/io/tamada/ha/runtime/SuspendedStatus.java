@@ -15,8 +15,9 @@ final class SuspendedStatus {
 
     private SuspendedStatus() {}
 
-    /// Returns the server state to publish. A server whose data may have another major version than the cluster is
-    /// reported as stopped, so that it shows no timeline or position and gets no clients.
+    /// Returns the server state to publish. A server whose data may have another major version than
+    /// the cluster is reported as stopped, so that it shows no timeline or position and gets no
+    /// clients.
     static LocalPostgres postgres(Observation seen) {
         LocalPostgres postgres = seen.postgres();
         boolean serves =
@@ -26,8 +27,8 @@ final class SuspendedStatus {
         return serves ? postgres : OUT_OF_SERVICE;
     }
 
-    /// Returns the tags to publish. With `nofailover`, no election waits for this member. With `nostream`, which is set
-    /// once it needs no WAL, the other members drop its slot.
+    /// Returns the tags to publish. With `nofailover`, no election waits for this member. With
+    /// `nostream`, which is set once it needs no WAL, the other members drop its slot.
     static Tags tags(Tags own, UpgradeState state) {
         Map<String, Object> tags = new LinkedHashMap<>(own.all());
         tags.put("nofailover", true);

@@ -16,8 +16,9 @@ import io.tamada.ha.upgrade.UpgradeView;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one task on the server at a time and, on a separate thread, one step of a major upgrade. A step such as
-/// rebuilding the statistics can take hours, and must not delay a restart or a demotion.
+/// Runs one task on the server at a time and, on a separate thread, one step of a major upgrade. A
+/// step such as rebuilding the statistics can take hours, and must not delay a restart or a
+/// demotion.
 final class TaskSlot {
     private final PostgresControl postgres;
     private final Watchdog watchdog;
@@ -96,8 +97,8 @@ final class TaskSlot {
 
     // ---- steps of a major upgrade
 
-    /// Starts an upgrade step. The cast is safe, because the policy sees an upgrade only if the control is an
-    /// [UpgradeControl].
+    /// Starts an upgrade step. The cast is safe, because the policy sees an upgrade only if the
+    /// control is an [UpgradeControl].
     void beginStep(UpgradeStep step) {
         steps.begin(step, step.task().title(), _ -> ((UpgradeControl) postgres).run(step));
     }

@@ -38,8 +38,8 @@ final class UpgradeObserver {
         control = context.postgres() instanceof UpgradeControl upgradable ? upgradable : null;
     }
 
-    /// Reads the upgrade record from a view of the DCS. Returns the view without the timelines and positions of members
-    /// that have the other major version.
+    /// Reads the upgrade record from a view of the DCS. Returns the view without the timelines and
+    /// positions of members that have the other major version.
     ClusterView filterView(ClusterView view) {
         cluster = view.systemId();
         if (control != null && !Objects.equals(view.upgrade(), stored)) {
@@ -80,7 +80,8 @@ final class UpgradeObserver {
                 .build();
     }
 
-    /// Returns the responses of peers, in which members with the other major version appear to have no data.
+    /// Returns the responses of peers, in which members with the other major version appear to have
+    /// no data.
     Map<MemberName, PeerAnswer> filterAnswers(Map<MemberName, PeerAnswer> answers) {
         Map<MemberName, PeerAnswer> all = new HashMap<>(answers);
         all.replaceAll((name, answer) ->
@@ -90,8 +91,8 @@ final class UpgradeObserver {
         return all;
     }
 
-    /// Whether all servers must stop for a change of the major version, so that no primary gets failsafe consent.
-    /// Thread-safe.
+    /// Whether all servers must stop for a change of the major version, so that no primary gets
+    /// failsafe consent. Thread-safe.
     boolean isTakeover() {
         UpgradeRecord known = record;
         return known != null && known.phase().isTakeover();

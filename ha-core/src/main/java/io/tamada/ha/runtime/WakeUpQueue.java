@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// The production mailbox: a set of wake-up reasons for one waiting thread.
 ///
-/// It has no lock, because the application's threads use it too. A virtual thread that is next in line for a lock, but
-/// gets no carrier thread, would block all threads behind it.
+/// It has no lock, because the application's threads use it too. A virtual thread that is next in
+/// line for a lock, but gets no carrier thread, would block all threads behind it.
 public final class WakeUpQueue implements Mailbox {
 
     /// The maximum number of slices in a long wait.

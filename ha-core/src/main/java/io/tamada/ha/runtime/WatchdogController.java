@@ -17,8 +17,8 @@ final class WatchdogController {
     private final Watchdog watchdog;
     private long consentUntilNanos;
 
-    /// Whether a promotion request may be pending in PostgreSQL. Such a request outlives its task and the agent that
-    /// issued it.
+    /// Whether a promotion request may be pending in PostgreSQL. Such a request outlives its task
+    /// and the agent that issued it.
     private boolean promotionMayBePending = true;
 
     WatchdogController(Watchdog watchdog) {
@@ -82,8 +82,8 @@ final class WatchdogController {
         consentUntilNanos = until;
     }
 
-    /// Passes the expiry of the lease or failsafe consent to the watchdog. If there is neither, the watchdog keeps its
-    /// last deadline.
+    /// Passes the expiry of the lease or failsafe consent to the watchdog. If there is neither, the
+    /// watchdog keeps its last deadline.
     static void extend(Watchdog watchdog, WriteAuthority authority) {
         if (!authority.isNone()) {
             watchdog.keepAlive(authority.untilNanos());

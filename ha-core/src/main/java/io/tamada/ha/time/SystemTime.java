@@ -73,8 +73,9 @@ public final class SystemTime implements TimeSource {
         return Instant.now();
     }
 
-    /// The system clocks for code that does not measure a lease. This clock does not count the time for which the host
-    /// is suspended, but it needs no native access, which is slow to initialize and makes the JVM warn.
+    /// The system clocks for code that does not measure a lease. This clock does not count the time
+    /// for which the host is suspended, but it needs no native access, which is slow to initialize
+    /// and makes the JVM warn.
     public static final class WithoutSuspendTime implements TimeSource {
 
         /// Creates a time source.

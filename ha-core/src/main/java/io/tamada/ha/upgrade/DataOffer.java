@@ -17,7 +17,8 @@ public record DataOffer(@Nullable Copy old, @Nullable Copy upgraded) {
 
     /// The latest position of one data directory, according to its control file.
     ///
-    /// @param primary whether the data is that of the primary that wrote this timeline, and so contains all of it
+    /// @param primary whether the data is that of the primary that wrote this timeline, and so
+    ///   contains all of it
     public record Copy(Checkpoint end, boolean primary) {
         static final Comparator<Copy> ORDER =
                 Comparator.<Copy>comparingInt(copy -> copy.end.timeline())

@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param work the progress that an upgrade has recorded on this host; null if there is none
 /// @param systemId the system identifier of the data directory; null if it has no complete data
-/// @param programs the major version of the PostgreSQL binaries in use; 0 if unknown, or if there is data
-/// @param programsFor the system identifier for which an upgrade chose the binaries; empty if it is not recorded, and
-///     null if no upgrade chose them or if there is data
+/// @param programs the major version of the PostgreSQL binaries in use; 0 if unknown, or if there
+///   is data
+/// @param programsFor the system identifier for which an upgrade chose the binaries; empty if it is
+///   not recorded, and null if no upgrade chose them or if there is data
 /// @param error why the files cannot be read; null if they can
 public record LocalState(
         @Nullable Work work,

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides how an operator's command changes the upgrade record, and which command a cluster without a primary needs.
-/// Has no side effects.
+/// Decides how an operator's command changes the upgrade record, and which command a cluster
+/// without a primary needs. Has no side effects.
 ///
 /// @param offers the responses of the members; one that is missing did not respond
 public record UpgradeCommands(
@@ -87,8 +87,8 @@ public record UpgradeCommands(
                                 + "; see --status");
     }
 
-    /// Returns the member that would lead after a rollback; null if there is none. The held standby is preferred,
-    /// because any other may lose its old data at any moment while a primary runs.
+    /// Returns the member that would lead after a rollback; null if there is none. The held standby
+    /// is preferred, because any other may lose its old data at any moment while a primary runs.
     private @Nullable MemberName rollbackLeader() {
         MemberName held = record.plan().held();
         if (held != null && offer(held).old() != null) {
@@ -99,7 +99,8 @@ public record UpgradeCommands(
                 : best(DataOffer::old, name -> !name.equals(record.plan().leader()));
     }
 
-    /// Finishes the upgrade, after which it cannot be rolled back. Also gives up a rollback that cannot be completed.
+    /// Finishes the upgrade, after which it cannot be rolled back. Also gives up a rollback that
+    /// cannot be completed.
     ///
     /// @param assumeStopped as for [#rollBack]
     public Result finish(boolean assumeStopped) {
@@ -256,7 +257,8 @@ public record UpgradeCommands(
                                 != null);
     }
 
-    /// Whether the member that must start the primary holds the lease, but reports that the upgrade has stalled.
+    /// Whether the member that must start the primary holds the lease, but reports that the upgrade
+    /// has stalled.
     private boolean isStalled() {
         MemberStatus leader = view.leaderMember();
         return leader != null
@@ -283,9 +285,9 @@ public record UpgradeCommands(
                 .orElse(null);
     }
 
-    /// Returns why a change of the configuration is refused; null if it is not. Maintenance mode is refused while the
-    /// upgrade has stopped the standbys: no server is started in that mode, and in strict synchronous mode no commit
-    /// returns until a standby runs.
+    /// Returns why a change of the configuration is refused; null if it is not. Maintenance mode is
+    /// refused while the upgrade has stopped the standbys: no server is started in that mode, and
+    /// in strict synchronous mode no commit returns until a standby runs.
     public static @Nullable String pauseObjection(
             ClusterView view, ConfigDocument before, ConfigDocument after) {
         ClusterSettings wanted = ClusterSettings.of(after);

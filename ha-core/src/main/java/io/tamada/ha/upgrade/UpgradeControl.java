@@ -4,7 +4,8 @@ import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.TaskResult;
 import org.jspecify.annotations.Nullable;
 
-/// A [PostgresControl] that supports major upgrades. An engine with any other control ignores upgrades.
+/// A [PostgresControl] that supports major upgrades. An engine with any other control ignores
+/// upgrades.
 public interface UpgradeControl extends PostgresControl {
 
     /// Reads the local files, on the engine thread.

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of a major upgrade, stored in the `/upgrade` key and changed only by compare-and-set.
 ///
-/// The record remains after the upgrade, so that a member that was absent can find out whether its data is still
-/// usable.
+/// The record remains after the upgrade, so that a member that was absent can find out whether its
+/// data is still usable.
 ///
 /// @param progress what each member has reported; [Progress#WAITING] if it is missing
 /// @param checkpoint the shutdown checkpoint of the old primary; null before it has stopped
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// @param analyzed whether the planner statistics have been rebuilt
 /// @param note why the upgrade was rolled back, or what is left for the operator; may be empty
 /// @param firstCommit the WAL position after a commit of the new version; null before it
-/// @param unfenced whether the cluster was in maintenance mode after a primary with fencing was last seen. An expired
-///     lease then does not prove that a server has stopped
+/// @param unfenced whether the cluster was in maintenance mode after a primary with fencing was
+///   last seen. An expired lease then does not prove that a server has stopped
 public record UpgradeRecord(
         Plan plan,
         Phase phase,
@@ -48,7 +48,8 @@ public record UpgradeRecord(
     public static final AlarmCode STALLED =
             AlarmCode.critical("upgrade_stalled", "Major upgrade has stalled");
 
-    /// The maximum length of the note. The record must stay small, because it is read in every HA cycle.
+    /// The maximum length of the note. The record must stay small, because it is read in every HA
+    /// cycle.
     private static final int NOTE_MAX = 2000;
 
     /// The steps of an upgrade, in order.
@@ -101,7 +102,8 @@ public record UpgradeRecord(
         LEADER,
         /// It keeps its table files and copies only the system catalogs.
         LINK,
-        /// It keeps the old version until the upgrade is finished, and then proceeds as for [#LINK].
+        /// It keeps the old version until the upgrade is finished, and then proceeds as for
+        /// [#LINK].
         HOLD,
         /// It copies all data.
         CLONE
@@ -304,7 +306,8 @@ public record UpgradeRecord(
                 : withoutProgress().withPhase(Phase.FINISHED);
     }
 
-    /// Resets the progress of all members, because one that stopped for an earlier takeover may be running again.
+    /// Resets the progress of all members, because one that stopped for an earlier takeover may be
+    /// running again.
     private UpgradeRecord withoutProgress() {
         return changed(draft -> draft.progress.replaceAll((_, _) -> Progress.WAITING));
     }

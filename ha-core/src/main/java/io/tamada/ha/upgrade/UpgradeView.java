@@ -33,8 +33,9 @@ public record UpgradeView(
         return step != null && step.result == null ? step : null;
     }
 
-    /// Whether the upgrade's rules decide instead of the failover rules. The failover rules therefore never acquire the
-    /// lease while the cluster changes its version, or for data of the wrong version.
+    /// Whether the upgrade's rules decide instead of the failover rules. The failover rules
+    /// therefore never acquire the lease while the cluster changes its version, or for data of the
+    /// wrong version.
     public boolean suspendsFailover() {
         Run run = running();
         if (orphaned
@@ -59,8 +60,8 @@ public record UpgradeView(
         return work != null && (record == null || !work.id().equals(record.plan().id()));
     }
 
-    /// Whether the locally recorded upgrade was rolled back. A later attempt that starts from the same system
-    /// identifier implies that too.
+    /// Whether the locally recorded upgrade was rolled back. A later attempt that starts from the
+    /// same system identifier implies that too.
     public boolean isRolledBack() {
         LocalState.Work work = local.work();
         return work != null
@@ -78,8 +79,9 @@ public record UpgradeView(
         return record != null && has(record.newId(), record.plan().to(), record.plan().oldId());
     }
 
-    /// Whether this member has the version that `id` and `programs` describe. A member without data is judged by its
-    /// binaries, but only while the cluster has the record's other system identifier.
+    /// Whether this member has the version that `id` and `programs` describe. A member without data
+    /// is judged by its binaries, but only while the cluster has the record's other system
+    /// identifier.
     private boolean has(@Nullable SystemId id, Programs programs, @Nullable SystemId other) {
         SystemId own = local.systemId();
         return own != null

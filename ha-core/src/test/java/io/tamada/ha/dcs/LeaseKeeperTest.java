@@ -202,8 +202,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void requesting_a_shorter_ttl_shortens_the_lease_even_without_a_response()
-            throws Exception {
+    void requesting_a_shorter_ttl_shortens_the_lease_even_without_a_response() throws Exception {
         answers(granted(TTL));
         acquire();
         keeper.useTtl(Duration.ofSeconds(10));

@@ -46,7 +46,8 @@ class TagsTest {
         "false, 0 , false, 0",
         "false, 5 , false, 5"
     })
-    void a_boolean_tag_overrides_its_priority_tag(String written, String priority, boolean never, int value) {
+    void a_boolean_tag_overrides_its_priority_tag(
+            String written, String priority, boolean never, int value) {
         for (String[] pair :
                 new String[][] {{"nofailover", "failover_priority"}, {"nosync", "sync_priority"}}) {
             Map<String, Object> map = new LinkedHashMap<>();

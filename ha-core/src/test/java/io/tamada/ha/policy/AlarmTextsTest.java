@@ -155,6 +155,7 @@ class AlarmTextsTest {
                 standby.remember(m ->
                                 m.stream = new StreamMemory(Lsn.ZERO, since, since, null, null))
                         .observation();
-        assertAlarm(StandbyWithoutWal.problem(seen, seen.memory()), "receives no WAL", "pg_hba.conf");
+        assertAlarm(
+                StandbyWithoutWal.problem(seen, seen.memory()), "receives no WAL", "pg_hba.conf");
     }
 }

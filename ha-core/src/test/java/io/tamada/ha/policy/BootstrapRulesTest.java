@@ -124,7 +124,8 @@ class BootstrapRulesTest {
 
     @Test
     void a_bootstrap_is_left_alone_while_a_member_works_on_it() {
-        Given busy = claimed().member("c", m -> m.state(PostgresState.INITIALIZING)).runCycle().after();
+        Given busy =
+                claimed().member("c", m -> m.state(PostgresState.INITIALIZING)).runCycle().after();
         busy.later(Given.TTL.multipliedBy(9)).runCycle().goes(Rule.WAIT_FOR_BOOTSTRAP);
     }
 
@@ -143,7 +144,9 @@ class BootstrapRulesTest {
 
     @Test
     void an_empty_member_is_copied_from_the_leader() {
-        given().noData().runCycle().begins(Rule.CLONE, new PostgresTask.Clone(upstreamOf("b"), false));
+        given().noData()
+                .runCycle()
+                .begins(Rule.CLONE, new PostgresTask.Clone(upstreamOf("b"), false));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.sender;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.DcsEntry;
@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Tests switchovers, crashes and promotions on a busy database, and tags that disagree with the actual replication.
+/// Tests switchovers, crashes and promotions on a busy database, and tags that disagree with the
+/// actual replication.
 class BusyLeaderRulesTest {
     private static final long MB = 1 << 20;
     private static final long END = 500 * MB;

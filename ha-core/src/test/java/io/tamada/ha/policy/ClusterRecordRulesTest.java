@@ -1,8 +1,8 @@
 package io.tamada.ha.policy;
 
+import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.PeerAnswerBuilder.primaryAt;
 import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
-import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterStatus;
@@ -434,7 +434,8 @@ class ClusterRecordRulesTest {
     void a_former_primary_still_waits_for_its_successor_after_a_restart() {
         StoredRecords stored = toldOfSuccessor();
 
-        CycleResult cycle = afterTtl(restarted(stored)).never(Rule.WIN_RACE).holds(Rule.DCS_OUTDATED);
+        CycleResult cycle =
+                afterTtl(restarted(stored)).never(Rule.WIN_RACE).holds(Rule.DCS_OUTDATED);
 
         assertThat(cycle.memory().cluster().record().leader()).isEqualTo(Given.A);
     }
@@ -457,7 +458,9 @@ class ClusterRecordRulesTest {
             if (responds) {
                 primary.peer("c", standbyAt(1000));
             }
-            emptied(primary).runCycle().passes(responds ? Rule.RETAKE_LEASE : Rule.FENCE_WITHOUT_LEASE);
+            emptied(primary)
+                    .runCycle()
+                    .passes(responds ? Rule.RETAKE_LEASE : Rule.FENCE_WITHOUT_LEASE);
         }
     }
 
@@ -540,7 +543,8 @@ class ClusterRecordRulesTest {
         ClusterRecord record = ClusterRecord.of(resumed).updatedFrom(ofContent(paused), false);
 
         assertThat(record.supersedesConfig(resumed, paused)).isFalse();
-        assertThat(record.withoutConfigDigests()).isEqualTo(ClusterRecord.of(resumed).withoutConfigDigests());
+        assertThat(record.withoutConfigDigests())
+                .isEqualTo(ClusterRecord.of(resumed).withoutConfigDigests());
     }
 
     private static ClusterView ofContent(ConfigDocument config) {
@@ -562,8 +566,10 @@ class ClusterRecordRulesTest {
         ClusterRecord mine = ClusterRecord.of(restored).updatedFrom(withSecret("second", 6), false);
         ClusterRecord later = mine.updatedFrom(withSecret("third", 7), false);
 
-        assertThat(mine.mergedWith(mine.withoutConfigDigests()).supersedesConfig(restored, own)).isTrue();
-        assertThat(mine.mergedWith(later.withoutConfigDigests()).supersedesConfig(restored, own)).isFalse();
+        assertThat(mine.mergedWith(mine.withoutConfigDigests()).supersedesConfig(restored, own))
+                .isTrue();
+        assertThat(mine.mergedWith(later.withoutConfigDigests()).supersedesConfig(restored, own))
+                .isFalse();
         assertThat(later.mergedWith(mine.withoutConfigDigests())).isEqualTo(later);
     }
 

@@ -12,7 +12,8 @@ import java.util.Set;
 
 /// The decisions of a member in one HA cycle, for assertions.
 ///
-/// @param steps all steps of the cycle; the last one waits, or changes something that requires a new observation
+/// @param steps all steps of the cycle; the last one waits, or changes something that requires a
+///   new observation
 /// @param after the state of the member after the cycle
 record CycleResult(List<Step> steps, Given after) {
 

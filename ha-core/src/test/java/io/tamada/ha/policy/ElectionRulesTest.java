@@ -1,11 +1,11 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.primaryAt;
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.standby;
 import static io.tamada.ha.policy.Given.streaming;
 import static io.tamada.ha.policy.Given.upstreamOf;
+import static io.tamada.ha.policy.PeerAnswerBuilder.primaryAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.LeaseResult;
@@ -157,7 +157,10 @@ class ElectionRulesTest {
 
     @Test
     void a_primary_that_is_starting_is_stopped() {
-        given().leader(null).starting(false, Duration.ZERO).runCycle().fences(Rule.FENCE_WITHOUT_LEASE);
+        given().leader(null)
+                .starting(false, Duration.ZERO)
+                .runCycle()
+                .fences(Rule.FENCE_WITHOUT_LEASE);
     }
 
     @Test
@@ -290,7 +293,10 @@ class ElectionRulesTest {
 
     @Test
     void a_restarted_member_that_may_have_given_consent_skips_the_race_while_a_primary_runs() {
-        justStarted().peer("b", PeerAnswerBuilder.primaryAt(1000)).runCycle().holds(Rule.PROMISE_MAY_RUN);
+        justStarted()
+                .peer("b", PeerAnswerBuilder.primaryAt(1000))
+                .runCycle()
+                .holds(Rule.PROMISE_MAY_RUN);
     }
 
     @Test
@@ -494,7 +500,9 @@ class ElectionRulesTest {
 
     @Test
     void a_nofailover_peer_that_accepts_writes_also_ends_the_race() {
-        race().peer("c", primaryAt(5).tag("nofailover", true)).runCycle().ends(Rule.NOT_THE_HEALTHIEST);
+        race().peer("c", primaryAt(5).tag("nofailover", true))
+                .runCycle()
+                .ends(Rule.NOT_THE_HEALTHIEST);
     }
 
     @Test
@@ -607,12 +615,16 @@ class ElectionRulesTest {
 
     @Test
     void priority_is_ignored_if_positions_differ() {
-        race().peer("c", standbyAt(999).tag("failover_priority", 9)).runCycle().passes(Rule.WIN_RACE);
+        race().peer("c", standbyAt(999).tag("failover_priority", 9))
+                .runCycle()
+                .passes(Rule.WIN_RACE);
     }
 
     @Test
     void the_priority_of_the_former_leader_is_ignored() {
-        race().peer("b", standbyAt(1000).tag("failover_priority", 9)).runCycle().passes(Rule.WIN_RACE);
+        race().peer("b", standbyAt(1000).tag("failover_priority", 9))
+                .runCycle()
+                .passes(Rule.WIN_RACE);
     }
 
     // ---- lag and timeline
@@ -670,7 +682,9 @@ class ElectionRulesTest {
     /// It waits for nobody, but takes no part in the race either.
     @Test
     void a_peer_on_a_newer_timeline_that_can_not_lead_is_not_waited_for() {
-        race().peer("c", standbyAt(1000).timeline(2).watchdogFailed()).runCycle().passes(Rule.WIN_RACE);
+        race().peer("c", standbyAt(1000).timeline(2).watchdogFailed())
+                .runCycle()
+                .passes(Rule.WIN_RACE);
         race().optime(1000 + 1_048_576)
                 .peer("b", standbyAt(999))
                 .peer("c", standbyAt(999).timeline(2))
@@ -705,7 +719,10 @@ class ElectionRulesTest {
 
     @Test
     void an_earlier_divergence_is_ignored_once_the_member_has_streamed_from_the_leader() {
-        diverged().member("a", m -> m.replicationState("streaming")).runCycle().passes(Rule.WIN_RACE);
+        diverged()
+                .member("a", m -> m.replicationState("streaming"))
+                .runCycle()
+                .passes(Rule.WIN_RACE);
     }
 
     @Test
@@ -766,7 +783,10 @@ class ElectionRulesTest {
 
     @Test
     void only_synchronous_members_race() {
-        race().config("synchronous_mode", true).sync("b", "c", 0).runCycle().goes(Rule.NOT_SYNCHRONOUS);
+        race().config("synchronous_mode", true)
+                .sync("b", "c", 0)
+                .runCycle()
+                .goes(Rule.NOT_SYNCHRONOUS);
     }
 
     @Test
@@ -825,7 +845,11 @@ class ElectionRulesTest {
 
     @Test
     void one_vote_too_few_is_not_enough() {
-        quorum("acde", 2).peer("b", new0()).runCycle().ends(Rule.NOT_THE_HEALTHIEST).because("1 of 2");
+        quorum("acde", 2)
+                .peer("b", new0())
+                .runCycle()
+                .ends(Rule.NOT_THE_HEALTHIEST)
+                .because("1 of 2");
     }
 
     /// It may have what nobody else has.
@@ -888,7 +912,11 @@ class ElectionRulesTest {
     @Test
     void a_candidate_outside_the_sync_key_needs_one_more_vote() {
         quorum("cde", 1).peer("b", new0()).runCycle().ends(Rule.NOT_THE_HEALTHIEST);
-        quorum("cde", 1).peer("b", new0()).peer("d", standbyAt(1000)).runCycle().passes(Rule.WIN_RACE);
+        quorum("cde", 1)
+                .peer("b", new0())
+                .peer("d", standbyAt(1000))
+                .runCycle()
+                .passes(Rule.WIN_RACE);
     }
 
     @Test
@@ -907,7 +935,11 @@ class ElectionRulesTest {
 
     @Test
     void a_former_leader_needs_votes_if_another_member_has_led_since() {
-        quorum("cd", 1).sync("a", "cd", 1).peer("c", new0()).runCycle().ends(Rule.NOT_THE_HEALTHIEST);
+        quorum("cd", 1)
+                .sync("a", "cd", 1)
+                .peer("c", new0())
+                .runCycle()
+                .ends(Rule.NOT_THE_HEALTHIEST);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.WriteResult;
@@ -13,7 +13,8 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Tests that a successor needs a majority of votes if a majority can let a primary continue without the DCS.
+/// Tests that a successor needs a majority of votes if a majority can let a primary continue
+/// without the DCS.
 class FailsafeVotesRulesTest {
 
     /// `b` led, and is silent.
@@ -136,11 +137,17 @@ class FailsafeVotesRulesTest {
     @Test
     void reacquiring_a_key_with_this_members_name_needs_votes_except_on_a_running_primary() {
         Given found = given().leader("a").config("failsafe_mode", "quorum");
-        found.majorityOf("a", "b", "c").runCycle().passes(Rule.ASK_VOTES).never(Rule.LEASE_REGAINED);
+        found.majorityOf("a", "b", "c")
+                .runCycle()
+                .passes(Rule.ASK_VOTES)
+                .never(Rule.LEASE_REGAINED);
         found.consents("c").runCycle().passes(Rule.ASK_VOTES).passes(Rule.LEASE_REGAINED);
 
         Given primary = given().leader("a").primary().config("failsafe_mode", "quorum");
-        primary.majorityOf("a", "b", "c").runCycle().never(Rule.ASK_VOTES).passes(Rule.LEASE_REGAINED);
+        primary.majorityOf("a", "b", "c")
+                .runCycle()
+                .never(Rule.ASK_VOTES)
+                .passes(Rule.LEASE_REGAINED);
     }
 
     /// `b` has stopped its server and released the lease.

@@ -130,7 +130,11 @@ class FollowerRulesTest {
         cycle.ends(Rule.FOLLOWS);
         assertThat(cycle.ordered(Rule.PROVE_LOGICAL_SLOTS))
                 .isEqualTo(new PostgresOrder.ProveSlots(upstreamOf("b"), "a"));
-        assertThat(copied(true).tag("replicatefrom", "c").runCycle().ordered(Rule.PROVE_LOGICAL_SLOTS))
+        assertThat(
+                        copied(true)
+                                .tag("replicatefrom", "c")
+                                .runCycle()
+                                .ordered(Rule.PROVE_LOGICAL_SLOTS))
                 .isEqualTo(new PostgresOrder.ProveSlots(upstreamOf("b"), "c"));
         copied(true)
                 .member("b", m -> m.role(MemberRole.REPLICA))

@@ -196,7 +196,8 @@ class ForeignSlotsRulesTest {
                                 standby(ignoring(), failoverSlot(true)),
                                 standby(ignoring().leader(null), failoverSlot(false)),
                                 standby(cluster(), failoverSlot(false))))
-                .allMatch(given -> ForeignSlots.staleFailoverSlotAlarm(given.observation()) == null);
+                .allMatch(
+                        given -> ForeignSlots.staleFailoverSlotAlarm(given.observation()) == null);
     }
 
     @Test

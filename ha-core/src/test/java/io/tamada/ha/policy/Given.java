@@ -80,9 +80,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the observation of member `a` in a cluster of `a`, `b` and `c`. By default the cluster is healthy: `b` is the
-/// leader on the first timeline, `a` and `c` stream from it, and all are at position 1000. A test sets what is
-/// different, and then runs an HA cycle on `a`.
+/// Builds the observation of member `a` in a cluster of `a`, `b` and `c`. By default the cluster is
+/// healthy: `b` is the leader on the first timeline, `a` and `c` stream from it, and all are at
+/// position 1000. A test sets what is different, and then runs an HA cycle on `a`.
 final class Given {
 
     static final SystemId SYSTEM = new SystemId("7000000000000000001");

@@ -1,7 +1,7 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ControlData;
@@ -74,7 +74,8 @@ class HostRulesTest {
 
     @Test
     void after_a_host_fault_the_candidate_needs_the_wal_that_another_standby_has() {
-        CycleResult cycle = switchingOver().peer("c", standbyAt(1200)).hostFault(TOO_LONG).runCycle();
+        CycleResult cycle =
+                switchingOver().peer("c", standbyAt(1200)).hostFault(TOO_LONG).runCycle();
 
         assertThat(cycle.coordinated(Rule.RELEASE_HOST_FAULT))
                 .isEqualTo(new CoordinationStep.Release(Lsn.of(1200)));

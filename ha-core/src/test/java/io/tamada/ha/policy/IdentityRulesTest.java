@@ -91,7 +91,10 @@ class IdentityRulesTest {
     @Test
     void a_primary_writes_its_system_identifier_to_an_empty_dcs() {
         CycleResult cycle =
-                given().initialization(new Initialization.Absent()).leader(null).primary().runCycle();
+                given().initialization(new Initialization.Absent())
+                        .leader(null)
+                        .primary()
+                        .runCycle();
         assertThat(cycle.coordinated(Rule.CLAIM_CLUSTER))
                 .isEqualTo(
                         new CoordinationStep.Write(
@@ -102,7 +105,10 @@ class IdentityRulesTest {
     @Test
     void a_leader_rewrites_an_unreadable_initialize_key() {
         CycleResult cycle =
-                given().initialization(new Initialization.Unreadable("?")).iLead().primary().runCycle();
+                given().initialization(new Initialization.Unreadable("?"))
+                        .iLead()
+                        .primary()
+                        .runCycle();
         assertThat(cycle.coordinated(Rule.CLAIM_CLUSTER))
                 .isEqualTo(
                         new CoordinationStep.Write(

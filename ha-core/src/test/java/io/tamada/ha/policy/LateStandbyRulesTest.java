@@ -90,7 +90,8 @@ class LateStandbyRulesTest {
 
     @Test
     void an_alarm_that_does_not_prevent_streaming_does_not_end_the_wait() {
-        changesNothing(reporting(pair(), AlarmCode.NO_LEADER).primary(1, 1000, "ANY 1 (b)").runCycle());
+        changesNothing(
+                reporting(pair(), AlarmCode.NO_LEADER).primary(1, 1000, "ANY 1 (b)").runCycle());
     }
 
     /// The server of `b` runs without a stream, and its agent has this alarm.

@@ -1,10 +1,10 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.server;
 import static io.tamada.ha.policy.Given.standby;
 import static io.tamada.ha.policy.Given.upstreamOf;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.OperatorRequest;
@@ -80,7 +80,10 @@ class LeaderRulesTest {
                 .runCycle()
                 .holds(Rule.LEADS)
                 .holdsFor(Duration.ofSeconds(3));
-        given().iLeadFor(Duration.ofSeconds(2)).primary().runCycle().holdsFor(Duration.ofMillis(50));
+        given().iLeadFor(Duration.ofSeconds(2))
+                .primary()
+                .runCycle()
+                .holdsFor(Duration.ofMillis(50));
     }
 
     @Test
@@ -239,7 +242,9 @@ class LeaderRulesTest {
 
     private static Set<String> retained(Given given) {
         given.iLead();
-        return ((DcsEntry.Status) given.runCycle().wrote(Rule.PUBLISH_STATUS)).status().retainSlots();
+        return ((DcsEntry.Status) given.runCycle().wrote(Rule.PUBLISH_STATUS))
+                .status()
+                .retainSlots();
     }
 
     @Test
@@ -331,7 +336,9 @@ class LeaderRulesTest {
 
     @Test
     void a_promotion_that_failed_temporarily_is_retried() {
-        promotionEnded(new TaskResult.Failed("no answer", true)).runCycle().goes(Rule.PROMOTE_FAILED);
+        promotionEnded(new TaskResult.Failed("no answer", true))
+                .runCycle()
+                .goes(Rule.PROMOTE_FAILED);
     }
 
     @Test
@@ -351,7 +358,8 @@ class LeaderRulesTest {
 
     @Test
     void a_successful_promotion_resets_the_count_of_failures() {
-        CycleResult cycle = given().iLead().primary().remember(m -> m.failedPromotions = 2).runCycle();
+        CycleResult cycle =
+                given().iLead().primary().remember(m -> m.failedPromotions = 2).runCycle();
         assertThat(cycle.memory().leader().failedPromotions()).isZero();
     }
 
@@ -373,7 +381,10 @@ class LeaderRulesTest {
 
     @Test
     void in_pause_a_standby_with_the_lease_releases_it() {
-        newLeader().paused().runCycle().goes(Rule.RELEASE_NOT_PRIMARY_IN_PAUSE, Rule.NO_RACE_IN_PAUSE);
+        newLeader()
+                .paused()
+                .runCycle()
+                .goes(Rule.RELEASE_NOT_PRIMARY_IN_PAUSE, Rule.NO_RACE_IN_PAUSE);
     }
 
     @Test
@@ -422,7 +433,10 @@ class LeaderRulesTest {
     @Test
     void a_starting_leader_hands_over_only_on_a_manual_failover() {
         Given starting = given().iLead().starting(false, Duration.ZERO).peer("b", standbyAt(1000));
-        starting.switchover("a", "b").runCycle().passes(Rule.CLEAR_REQUEST).ends(Rule.STILL_STARTING);
+        starting.switchover("a", "b")
+                .runCycle()
+                .passes(Rule.CLEAR_REQUEST)
+                .ends(Rule.STILL_STARTING);
         starting.failoverTo("b").runCycle().ends(Rule.HAND_OVER);
     }
 
@@ -438,7 +452,10 @@ class LeaderRulesTest {
 
     @Test
     void an_unresponsive_leader_is_stopped_after_a_timeout() {
-        given().iLead().unresponsive(true, Duration.ofSeconds(299)).runCycle().goes(Rule.UNRESPONSIVE);
+        given().iLead()
+                .unresponsive(true, Duration.ofSeconds(299))
+                .runCycle()
+                .goes(Rule.UNRESPONSIVE);
         given().iLead()
                 .unresponsive(true, Duration.ofMinutes(5))
                 .peer("b", standbyAt(1000))
@@ -473,7 +490,8 @@ class LeaderRulesTest {
     @Test
     void a_standby_leader_follows_the_remote_source() {
         standbyLeader().runCycle().goes(Rule.LEADS_STANDBY_CLUSTER);
-        CycleResult cycle = standbyLeader().postgres(standby(1, 1000, upstreamOf("b"), null)).runCycle();
+        CycleResult cycle =
+                standbyLeader().postgres(standby(1, 1000, upstreamOf("b"), null)).runCycle();
         assertThat(cycle.ordered(Rule.FOLLOW_REMOTE))
                 .isEqualTo(new PostgresOrder.Follow(REMOTE, true));
     }
@@ -500,7 +518,11 @@ class LeaderRulesTest {
 
     @Test
     void a_standby_leader_hands_over_on_request() {
-        standbyLeader().switchover("a", "b").peer("b", standbyAt(1000)).runCycle().ends(Rule.HAND_OVER);
+        standbyLeader()
+                .switchover("a", "b")
+                .peer("b", standbyAt(1000))
+                .runCycle()
+                .ends(Rule.HAND_OVER);
     }
 
     @Test
@@ -558,7 +580,10 @@ class LeaderRulesTest {
 
     @Test
     void a_standby_leader_is_promoted_when_the_cluster_stops_following_another() {
-        given().iLead().postgres(standby(1, 1000, REMOTE, "streaming")).runCycle().ends(Rule.PROMOTE);
+        given().iLead()
+                .postgres(standby(1, 1000, REMOTE, "streaming"))
+                .runCycle()
+                .ends(Rule.PROMOTE);
     }
 
     // ---- the lease
@@ -578,7 +603,10 @@ class LeaderRulesTest {
 
     @Test
     void a_leader_key_with_this_members_name_from_an_earlier_run_is_reacquired() {
-        given().leader("a").primary().runCycle().goes(Rule.LEASE_REGAINED, Rule.ASK_PEERS, Rule.LEADS);
+        given().leader("a")
+                .primary()
+                .runCycle()
+                .goes(Rule.LEASE_REGAINED, Rule.ASK_PEERS, Rule.LEADS);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.LeaseResult;
@@ -110,7 +110,10 @@ class LeaseVerificationRulesTest {
     @Test
     void an_election_is_void_if_a_primary_has_published_a_position_since() {
         Given winner = given().nobodyLeads().peer("c", standbyAt(1000));
-        winner.afterGrant(g -> g.optime(1001)).runCycle().passes(Rule.SUPERSEDED).never(Rule.PROMOTE);
+        winner.afterGrant(g -> g.optime(1001))
+                .runCycle()
+                .passes(Rule.SUPERSEDED)
+                .never(Rule.PROMOTE);
     }
 
     /// It may be unable to lead again, and nobody outside the list runs for the lease.
@@ -122,7 +125,11 @@ class LeaseVerificationRulesTest {
             overtaken.config("failsafe_mode", true).failsafe("a", "b", "c", "d");
 
             Given after =
-                    overtaken.runCycle().passes(Rule.PUBLISH_FAILSAFE).passes(Rule.SUPERSEDED).after();
+                    overtaken
+                            .runCycle()
+                            .passes(Rule.PUBLISH_FAILSAFE)
+                            .passes(Rule.SUPERSEDED)
+                            .after();
 
             assertThat(after.view.failsafe().value().members()).containsKey(MemberName.of("d"));
         }

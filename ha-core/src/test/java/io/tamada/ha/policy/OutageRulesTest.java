@@ -220,7 +220,8 @@ class OutageRulesTest {
 
     @Test
     void stepping_down_is_complete_once_the_server_serves_reads() {
-        CycleResult cycle = stopped().postgres(Given.standby(1, 1000, Upstream.none(), null)).runCycle();
+        CycleResult cycle =
+                stopped().postgres(Given.standby(1, 1000, Upstream.none(), null)).runCycle();
         cycle.goes(Rule.STORE_SILENT);
         assertThat(cycle.memory().steppingDown()).isNull();
     }

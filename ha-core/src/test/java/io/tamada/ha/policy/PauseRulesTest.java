@@ -38,7 +38,8 @@ class PauseRulesTest {
 
     @Test
     void a_running_standby_is_not_stopped_for_a_rewind() {
-        CycleResult cycle = given().paused().rewind(new RewindState.Needed("ahead", true)).runCycle();
+        CycleResult cycle =
+                given().paused().rewind(new RewindState.Needed("ahead", true)).runCycle();
         cycle.goes(Rule.FOLLOW, Rule.WAIT_FOR_RESUME);
         assertThat(cycle.last().says()).contains("rewind");
     }
@@ -80,7 +81,10 @@ class PauseRulesTest {
 
     @Test
     void a_standby_leader_takes_its_key_again() {
-        withoutLeader(source()).runCycle().passes(Rule.RETAKE_LEASE).ends(Rule.LEADS_STANDBY_CLUSTER);
+        withoutLeader(source())
+                .runCycle()
+                .passes(Rule.RETAKE_LEASE)
+                .ends(Rule.LEADS_STANDBY_CLUSTER);
     }
 
     @Test
@@ -93,7 +97,10 @@ class PauseRulesTest {
 
     @Test
     void the_other_members_of_a_standby_cluster_do_not_take_the_key() {
-        withoutLeader(upstreamOf("b")).runCycle().never(Rule.RETAKE_LEASE).ends(Rule.NO_RACE_IN_PAUSE);
+        withoutLeader(upstreamOf("b"))
+                .runCycle()
+                .never(Rule.RETAKE_LEASE)
+                .ends(Rule.NO_RACE_IN_PAUSE);
         withoutLeader(null).runCycle().never(Rule.RETAKE_LEASE).ends(Rule.NO_RACE_IN_PAUSE);
     }
 

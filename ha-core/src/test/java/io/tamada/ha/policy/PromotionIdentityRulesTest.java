@@ -1,7 +1,7 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterStatus;
@@ -159,7 +159,8 @@ class PromotionIdentityRulesTest {
 
     @Test
     void a_withdrawal_restores_the_reservation_of_a_lost_member() {
-        CycleResult cycle = promotionEnds(reserved(candidate(FIRST, 1000).iLead(), 2, "b"), REFUSED).runCycle();
+        CycleResult cycle =
+                promotionEnds(reserved(candidate(FIRST, 1000).iLead(), 2, "b"), REFUSED).runCycle();
         assertThat(cycle.after().view.status().reservation())
                 .isEqualTo(new ClusterStatus.Reservation(Timeline.of(2), MemberName.of("b")));
     }

@@ -13,8 +13,8 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// A model of synchronous replication in quorum mode: the `/sync` key and `synchronous_standby_names`. The primary is
-/// always `a`.
+/// A model of synchronous replication in quorum mode: the `/sync` key and
+/// `synchronous_standby_names`. The primary is always `a`.
 ///
 /// @param key `/sync`
 /// @param number how many standbys must confirm according to the setting

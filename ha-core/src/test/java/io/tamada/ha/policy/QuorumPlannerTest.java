@@ -285,7 +285,8 @@ class QuorumPlannerTest {
     @Test
     void strict_mode_keeps_the_names_of_standbys_that_all_left() {
         QuorumModel world = QuorumModel.of("a", 1, "bc", 1, "bc");
-        assertThat(world.next(Set.of(), Set.of(), 1, true)).isInstanceOf(SyncStep.TooFewStandbys.class);
+        assertThat(world.next(Set.of(), Set.of(), 1, true))
+                .isInstanceOf(SyncStep.TooFewStandbys.class);
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.control;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.upstreamOf;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.OperatorRequest;
@@ -262,7 +262,9 @@ class RecoveryRulesTest {
         CycleResult cycle = given().down(ControlData.State.IN_PRODUCTION).runCycle();
         cycle.begins(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
         assertThat(cycle.memory().start().crashRecoveryTried()).isTrue();
-        given().down(ControlData.State.SHUTTING_DOWN).runCycle().ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
+        given().down(ControlData.State.SHUTTING_DOWN)
+                .runCycle()
+                .ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
         given().down(ControlData.State.IN_CRASH_RECOVERY)
                 .runCycle()
                 .ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
@@ -425,7 +427,9 @@ class RecoveryRulesTest {
 
     @Test
     void a_voter_waits_for_a_stopped_standby_whose_only_alarm_is_a_failed_callback() {
-        besideStoppedStandby(AlarmCode.CALLBACK_FAILED).runCycle().ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
+        besideStoppedStandby(AlarmCode.CALLBACK_FAILED)
+                .runCycle()
+                .ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
         besideStoppedStandby(AlarmCode.START_FAILED).runCycle().ends(Rule.REWIND);
     }
 
@@ -530,14 +534,19 @@ class RecoveryRulesTest {
         Given member = diverged().rewind(new RewindState.Needed("beyond the fork", true));
         member = member.ended(rewind, new TaskResult.Failed("no room", true)).runCycle().after();
         for (int seconds : List.of(4, 8, 16, 30, 30)) {
-            member = member.ended(rewind, new TaskResult.Failed("no room", true)).runCycle().after();
+            member =
+                    member.ended(rewind, new TaskResult.Failed("no room", true)).runCycle().after();
             member =
                     member.later(Duration.ofSeconds(seconds - 1))
                             .runCycle()
                             .ends(Rule.REWIND_FAILED)
                             .because("no room")
                             .after();
-            member = member.later(Duration.ofSeconds(1)).runCycle().begins(Rule.REWIND, rewind).after();
+            member =
+                    member.later(Duration.ofSeconds(1))
+                            .runCycle()
+                            .begins(Rule.REWIND, rewind)
+                            .after();
         }
     }
 
@@ -562,7 +571,10 @@ class RecoveryRulesTest {
         PostgresTask earlier = new PostgresTask.Rewind(upstreamOf("c"));
         Given member = diverged().rewind(new RewindState.Needed("beyond the fork", true));
         for (int i = 0; i < 5; i++) {
-            member = member.ended(earlier, new TaskResult.Failed("no room", true)).runCycle().after();
+            member =
+                    member.ended(earlier, new TaskResult.Failed("no room", true))
+                            .runCycle()
+                            .after();
         }
         member.later(Duration.ofSeconds(2)).runCycle().ends(Rule.REWIND);
     }

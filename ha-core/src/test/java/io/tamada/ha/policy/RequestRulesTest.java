@@ -61,7 +61,11 @@ class RequestRulesTest {
 
     @Test
     void a_restart_has_the_configuration_that_arrives_in_the_same_cycle() {
-        given().notConfigured().request(RESTART).runCycle().passes(Rule.CONFIGURE).ends(Rule.RESTART);
+        given().notConfigured()
+                .request(RESTART)
+                .runCycle()
+                .passes(Rule.CONFIGURE)
+                .ends(Rule.RESTART);
     }
 
     @Test
@@ -106,7 +110,9 @@ class RequestRulesTest {
         isRefused(
                 given().request(restart(MemberRole.PRIMARY, null, false)).runCycle(),
                 Reason.CONDITIONS_NOT_MET);
-        isRefused(given().request(restart(null, "15.4", false)).runCycle(), Reason.CONDITIONS_NOT_MET);
+        isRefused(
+                given().request(restart(null, "15.4", false)).runCycle(),
+                Reason.CONDITIONS_NOT_MET);
         isRefused(given().request(restart(null, null, true)).runCycle(), Reason.CONDITIONS_NOT_MET);
     }
 
@@ -169,7 +175,8 @@ class RequestRulesTest {
     @Test
     void an_invalid_version_is_refused() {
         isRefused(
-                given().request(restart(null, "fifteen", false)).runCycle(), Reason.CONDITIONS_NOT_MET);
+                given().request(restart(null, "fifteen", false)).runCycle(),
+                Reason.CONDITIONS_NOT_MET);
         isRefused(
                 given().request(restart(null, "99999999999", false)).runCycle(),
                 Reason.CONDITIONS_NOT_MET);
@@ -235,7 +242,8 @@ class RequestRulesTest {
         CycleResult asked = scheduledOnDuty(Duration.ZERO).runCycle();
         asked.goes(Rule.GIVES_BACK_SYNC_DUTY);
         assertThat(asked.memory().requests().syncDutyReleasedAtNanos()).isNotNull();
-        CycleResult cancelled = asked.after().request(new OperatorRequest.CancelScheduledRestart()).runCycle();
+        CycleResult cancelled =
+                asked.after().request(new OperatorRequest.CancelScheduledRestart()).runCycle();
         cancelled.answers(Rule.ACCEPT_REQUEST);
         CycleResult cycle = cancelled.after().answered().runCycle();
         assertThat(cycle.memory().requests().syncDutyReleasedAtNanos()).isNull();
@@ -257,7 +265,8 @@ class RequestRulesTest {
     @Test
     void one_restart_can_be_scheduled_and_none_in_pause() {
         isRefused(
-                scheduled(WALL.plusSeconds(60)).request(TOMORROW).runCycle(), Reason.ALREADY_SCHEDULED);
+                scheduled(WALL.plusSeconds(60)).request(TOMORROW).runCycle(),
+                Reason.ALREADY_SCHEDULED);
         isRefused(given().paused().request(TOMORROW).runCycle(), Reason.PAUSED);
     }
 
@@ -283,12 +292,16 @@ class RequestRulesTest {
                 .as("what was cancelled stays cancelled")
                 .isNull();
         restarted.remember(m -> m.lastHealthy = null);
-        assertThat(restarted.runCycle().memory().requests().scheduledRestart()).isEqualTo(published);
+        assertThat(restarted.runCycle().memory().requests().scheduledRestart())
+                .isEqualTo(published);
     }
 
     @Test
     void a_scheduled_restart_waits_exactly_until_its_time() {
-        scheduled(WALL.plusSeconds(4)).runCycle().goes(Rule.FOLLOWS).holdsFor(Duration.ofSeconds(4));
+        scheduled(WALL.plusSeconds(4))
+                .runCycle()
+                .goes(Rule.FOLLOWS)
+                .holdsFor(Duration.ofSeconds(4));
     }
 
     @Test
@@ -382,7 +395,9 @@ class RequestRulesTest {
 
     @Test
     void a_leader_is_not_reinitialized() {
-        isRefused(given().iLead().primary().request(reinitialize(false)).runCycle(), Reason.IS_LEADER);
+        isRefused(
+                given().iLead().primary().request(reinitialize(false)).runCycle(),
+                Reason.IS_LEADER);
         isRefused(
                 given().leader("a")
                         .deniesLease(Rule.LEASE_REGAINED)

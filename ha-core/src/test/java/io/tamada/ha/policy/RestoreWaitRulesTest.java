@@ -32,7 +32,8 @@ class RestoreWaitRulesTest {
     @Test
     void the_wait_names_the_member_and_becomes_an_alarm() {
         Given waiting = restoring().runCycle().goes(Rule.WAIT_FOR_RESTORE).after();
-        CycleResult later = waiting.later(Duration.ofMinutes(2)).runCycle().goes(Rule.WAIT_FOR_RESTORE);
+        CycleResult later =
+                waiting.later(Duration.ofMinutes(2)).runCycle().goes(Rule.WAIT_FOR_RESTORE);
 
         assertThat(WaitAlarms.problem(waiting.observation(), later.last()))
                 .satisfies(alarm -> assertThat(alarm.code().id()).isEqualTo("awaits_restore"))
@@ -42,7 +43,13 @@ class RestoreWaitRulesTest {
     @Test
     void a_restore_that_has_failed_or_was_killed_is_still_waited_for() {
         Given busy = restoring().initialization(new Initialization.InProgress(Revision.of(7)));
-        Given left = busy.runCycle().goes(Rule.WAIT_FOR_BOOTSTRAP).after().without("b").runCycle().after();
+        Given left =
+                busy.runCycle()
+                        .goes(Rule.WAIT_FOR_BOOTSTRAP)
+                        .after()
+                        .without("b")
+                        .runCycle()
+                        .after();
 
         left.later(Given.TTL).runCycle().goes(Rule.BOOTSTRAP_ABANDONED, Rule.WAIT_FOR_RESTORE);
     }

@@ -1,8 +1,8 @@
 package io.tamada.ha.policy;
 
+import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.PeerAnswerBuilder.primaryAt;
 import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
-import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterView;
@@ -120,7 +120,11 @@ class RestoredDcsRulesTest {
 
     @Test
     void a_standby_ahead_of_the_dcs_needs_the_position_of_every_member() {
-        aheadOfTheDcs().peer("c", standbyAt(400)).runCycle().holds(Rule.DCS_OUTDATED).because("[b]");
+        aheadOfTheDcs()
+                .peer("c", standbyAt(400))
+                .runCycle()
+                .holds(Rule.DCS_OUTDATED)
+                .because("[b]");
         aheadOfTheDcs()
                 .peer("c", standbyAt(400))
                 .peer("b", standbyAt(900).timeline(2))
@@ -235,7 +239,8 @@ class RestoredDcsRulesTest {
         assertThat(TimelineOrigins.toStore(a.primary(2, 1000).observation()))
                 .extracting(TimelineOrigin::authorized)
                 .isEqualTo(false);
-        assertThat(TimelineOrigins.isUnauthorized(a.down(Given.shutDown()).observation())).isFalse();
+        assertThat(TimelineOrigins.isUnauthorized(a.down(Given.shutDown()).observation()))
+                .isFalse();
     }
 
     @Test

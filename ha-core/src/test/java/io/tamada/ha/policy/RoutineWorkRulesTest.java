@@ -119,7 +119,11 @@ class RoutineWorkRulesTest {
     @Test
     void a_member_of_a_standby_cluster_that_can_not_lead_follows_the_remote_source() {
         CycleResult cycle =
-                given().standbyCluster().nobodyLeads().tag("nofailover", true).later(LATER).runCycle();
+                given().standbyCluster()
+                        .nobodyLeads()
+                        .tag("nofailover", true)
+                        .later(LATER)
+                        .runCycle();
 
         assertThat(((PostgresOrder.Follow) cycle.ordered(Rule.FOLLOW)).upstream())
                 .isInstanceOf(Upstream.Remote.class);

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 
 /// Every rule of the policy is made to fire by some test of this package.
 ///
-/// This test runs the `@Test` methods without parameters of all classes in this package whose name ends in `RulesTest`,
-/// and records which rules fired. It therefore gives the same result alone as with the other tests. Failures of their
-/// assertions are left to those tests to report.
+/// This test runs the `@Test` methods without parameters of all classes in this package whose name
+/// ends in `RulesTest`, and records which rules fired. It therefore gives the same result alone as
+/// with the other tests. Failures of their assertions are left to those tests to report.
 class RuleCoverageTest {
 
     /// Rules that no test here can or need make fire, each with the reason.

@@ -4,7 +4,8 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Records which rules fired in the tests of the policy. Every decision that a test examines is recorded here.
+/// Records which rules fired in the tests of the policy. Every decision that a test examines is
+/// recorded here.
 final class RuleHits {
 
     private static final Set<Rule> HITS = Collections.synchronizedSet(EnumSet.noneOf(Rule.class));

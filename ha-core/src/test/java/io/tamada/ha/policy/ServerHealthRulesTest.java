@@ -1,7 +1,7 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.DcsEntry;
@@ -21,7 +21,8 @@ import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Tests the rules for a server that cannot be queried, makes no progress, or is stopped outside the agent.
+/// Tests the rules for a server that cannot be queried, makes no progress, or is stopped outside
+/// the agent.
 class ServerHealthRulesTest {
 
     private static final Duration HOUR = Duration.ofHours(1);
@@ -42,7 +43,9 @@ class ServerHealthRulesTest {
             Given leader = leader().unresponsive(true, HOUR).connectionsFail(cause, HOUR);
 
             leader.runCycle().holds(Rule.UNRESPONSIVE).passes(Rule.GUARD);
-            assertThat(ConnectionFailures.problem(leader.observation())).asString().contains("the error");
+            assertThat(ConnectionFailures.problem(leader.observation()))
+                    .asString()
+                    .contains("the error");
         }
     }
 
@@ -132,7 +135,10 @@ class ServerHealthRulesTest {
 
     @Test
     void a_promotion_is_given_up_only_if_it_stalls_and_another_member_can_take_over() {
-        promoting().stalledFor(Duration.ofSeconds(39)).runCycle().holds(Rule.KEEPS_LEASE_DURING_TASK);
+        promoting()
+                .stalledFor(Duration.ofSeconds(39))
+                .runCycle()
+                .holds(Rule.KEEPS_LEASE_DURING_TASK);
         promoting().stalledFor(Duration.ofSeconds(40)).runCycle().fences(Rule.PROMOTION_STALLED);
         promoting().without("c").stalledFor(HOUR).runCycle().holds(Rule.KEEPS_LEASE_DURING_TASK);
     }

@@ -166,7 +166,11 @@ class SharedHistoryRulesTest {
 
     @Test
     void a_starting_server_does_not_connect_before_the_comparison_either() {
-        afterFailover().startingFrom(upstreamOf("c")).compared(DIVERGED).runCycle().never(Rule.FOLLOW);
+        afterFailover()
+                .startingFrom(upstreamOf("c"))
+                .compared(DIVERGED)
+                .runCycle()
+                .never(Rule.FOLLOW);
     }
 
     @Test

@@ -38,7 +38,11 @@ class SiteHandoverRulesTest {
     @Test
     void the_primary_stops_only_after_it_has_recorded_the_handover() {
         CycleResult cycle =
-                given().standbyCluster().iLead().primary().refuses(Rule.BEGIN_SITE_HANDOVER).runCycle();
+                given().standbyCluster()
+                        .iLead()
+                        .primary()
+                        .refuses(Rule.BEGIN_SITE_HANDOVER)
+                        .runCycle();
 
         cycle.never(Rule.DEMOTE_CLUSTER);
         assertThat(handoverFrom(cycle.wrote(Rule.BEGIN_SITE_HANDOVER))).isEqualTo("a");

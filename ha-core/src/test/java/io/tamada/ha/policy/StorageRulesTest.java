@@ -1,7 +1,7 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ControlData;
@@ -33,7 +33,8 @@ class StorageRulesTest {
 
     @Test
     void a_primary_whose_disk_is_full_hands_over_to_a_healthy_member() {
-        CycleResult cycle = given().iLead().primary().storage(FULL).peer("b", standbyAt(1000)).runCycle();
+        CycleResult cycle =
+                given().iLead().primary().storage(FULL).peer("b", standbyAt(1000)).runCycle();
         cycle.begins(Rule.HAND_OVER_STORAGE, STOP);
         assertThat(cycle.memory().steppingDown()).isNotNull();
     }

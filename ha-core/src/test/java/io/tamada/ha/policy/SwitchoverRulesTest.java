@@ -1,10 +1,10 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.WALL;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.standby;
 import static io.tamada.ha.policy.Given.streaming;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.DcsEntry;
@@ -190,10 +190,13 @@ class SwitchoverRulesTest {
 
     @Test
     void a_request_without_an_eligible_candidate_is_cleared() {
-        isCleared(given().iLead().primary().switchover("a", null).runCycle(), "no healthy candidate");
+        isCleared(
+                given().iLead().primary().switchover("a", null).runCycle(), "no healthy candidate");
         isCleared(leader().switchover("a", "gone").runCycle(), "gone may not be promoted");
         isCleared(
-                leader().peer("b", standbyAt(1000).watchdogFailed()).switchover("a", "b").runCycle(),
+                leader().peer("b", standbyAt(1000).watchdogFailed())
+                        .switchover("a", "b")
+                        .runCycle(),
                 "no healthy candidate");
         isCleared(
                 leader().peer("b", standbyAt(1000).tag("nofailover", true))
@@ -490,7 +493,11 @@ class SwitchoverRulesTest {
     void in_pause_the_candidate_alone_takes_the_lease() {
         heir().paused().failoverTo("a").runCycle().passes(Rule.WIN_RACE);
         heir().paused().failoverTo("c").runCycle().goes(Rule.NO_RACE_IN_PAUSE);
-        heir().paused().tag("nofailover", true).failoverTo("a").runCycle().goes(Rule.NO_RACE_IN_PAUSE);
+        heir().paused()
+                .tag("nofailover", true)
+                .failoverTo("a")
+                .runCycle()
+                .goes(Rule.NO_RACE_IN_PAUSE);
     }
 
     /// Member a has led and handed over to b; nobody leads now, and in pause nobody else will.
@@ -534,7 +541,11 @@ class SwitchoverRulesTest {
                 .history(900)
                 .runCycle()
                 .ends(Rule.NOT_THE_HEALTHIEST);
-        handedOverInPause().switchover("a", "b").history(900).runCycle().ends(Rule.NOT_THE_HEALTHIEST);
+        handedOverInPause()
+                .switchover("a", "b")
+                .history(900)
+                .runCycle()
+                .ends(Rule.NOT_THE_HEALTHIEST);
         handedOverInPause()
                 .config("synchronous_mode", true)
                 .sync("b", "c", 0)
@@ -595,7 +606,10 @@ class SwitchoverRulesTest {
         CycleResult won = heir().failoverTo("a").runCycle();
         PostgresTask promote = won.begun(Rule.PROMOTE);
         Given promoting = won.after().running(promote);
-        promoting.store(v -> v.failover(request("a", "c", 7))).runCycle().never(Rule.CLEAR_WON_REQUEST);
+        promoting
+                .store(v -> v.failover(request("a", "c", 7)))
+                .runCycle()
+                .never(Rule.CLEAR_WON_REQUEST);
         promoting.idle().primary().runCycle().ends(Rule.HAND_OVER);
     }
 

@@ -25,9 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs random sequences of commits, lagging and reconnecting standbys, mode changes and agent restarts, with the rules
-/// applied one step at a time. After every event, any member that could be elected without the primary must have every
-/// acknowledged commit. When the events stop, the configured mode must be reached.
+/// Runs random sequences of commits, lagging and reconnecting standbys, mode changes and agent
+/// restarts, with the rules applied one step at a time. After every event, any member that could be
+/// elected without the primary must have every acknowledged commit. When the events stop, the
+/// configured mode must be reached.
 class SyncRandomWalkTest {
 
     private static final int SEEDS = Integer.getInteger("walk.seeds", 2000);

@@ -233,7 +233,8 @@ class SyncRulesTest {
 
     @Test
     void switching_off_removes_the_key_and_then_the_setting() {
-        CycleResult cycle = given().iLead().sync("a", "b", 0).primary(1, 1000, "b", B_SYNC).runCycle();
+        CycleResult cycle =
+                given().iLead().sync("a", "b", 0).primary(1, 1000, "b", B_SYNC).runCycle();
         cycle.goes(Rule.SYNC_OFF, Rule.SYNC_NAMES_OFF, Rule.LEADS);
         assertThat(cycle.ordered(Rule.SYNC_NAMES_OFF))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys(""));
@@ -249,7 +250,9 @@ class SyncRulesTest {
     @Test
     void the_setting_is_cleared_even_if_the_deletion_of_the_key_got_no_response() {
         CycleResult cycle =
-                switchedOff().storeSays(Rule.SYNC_OFF, new WriteResult.Unknown("timeout")).runCycle();
+                switchedOff()
+                        .storeSays(Rule.SYNC_OFF, new WriteResult.Unknown("timeout"))
+                        .runCycle();
         cycle.passes(Rule.SYNC_OFF).never(Rule.SYNC_NAMES_OFF);
         cycle = cycle.after().store(v -> v.sync(SyncState.EMPTY)).runCycle();
         cycle.goes(Rule.SYNC_NAMES_OFF, Rule.LEADS);
@@ -295,7 +298,8 @@ class SyncRulesTest {
 
     @Test
     void without_other_members_the_key_names_the_new_leader_alone() {
-        CycleResult cycle = heir(priority().sync("b", "ac", 0)).without("b").without("c").runCycle();
+        CycleResult cycle =
+                heir(priority().sync("b", "ac", 0)).without("b").without("c").runCycle();
         cycle.goes(Rule.SYNC_KEY_BEFORE_PROMOTION, Rule.SYNC_NAMES_BEFORE_PROMOTION, Rule.PROMOTE);
         assertThat(cycle.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, Set.of(), 0)));
@@ -306,7 +310,8 @@ class SyncRulesTest {
     @Test
     void in_strict_mode_the_first_commit_already_waits_for_the_other_members() {
         CycleResult cycle =
-                heir(priority().config("synchronous_mode_strict", true).sync("b", "ac", 0)).runCycle();
+                heir(priority().config("synchronous_mode_strict", true).sync("b", "ac", 0))
+                        .runCycle();
         assertThat(cycle.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, members("bc"), 0)));
         assertThat(cycle.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
@@ -316,7 +321,8 @@ class SyncRulesTest {
     @Test
     void in_strict_mode_without_other_members_commits_wait_for_the_placeholder_name() {
         CycleResult cycle =
-                heir(priority().config("synchronous_mode_strict", true).sync("a", "", 0)).runCycle();
+                heir(priority().config("synchronous_mode_strict", true).sync("a", "", 0))
+                        .runCycle();
         assertThat(cycle.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys(MemberName.RESERVED));
     }

@@ -1,9 +1,9 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.standby;
 import static io.tamada.ha.policy.Given.upstreamOf;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.OperatorRequest;
@@ -76,7 +76,10 @@ class TaskRulesTest {
     @Test
     void the_lease_is_released_as_soon_as_the_candidate_has_the_shutdown_checkpoint() {
         CycleResult cycle =
-                handingOver().stoppingPrimary(Given.shutDown()).peer("b", standbyAt(1100)).runCycle();
+                handingOver()
+                        .stoppingPrimary(Given.shutDown())
+                        .peer("b", standbyAt(1100))
+                        .runCycle();
         cycle.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_EARLY, Rule.TASK_RUNS);
         assertThat(cycle.coordinated(Rule.RELEASE_EARLY))
                 .isEqualTo(new CoordinationStep.Release(Lsn.of(990)));
@@ -152,7 +155,10 @@ class TaskRulesTest {
     @Test
     void a_primary_that_writes_its_checkpoint_before_the_stop_and_loses_the_lease_is_stopped() {
         given().primary().running(SWITCHOVER).runCycle().fences(Rule.FENCE_DURING_TASK);
-        given().stoppingPrimary(Given.shutDown()).running(SWITCHOVER).runCycle().goes(Rule.TASK_RUNS);
+        given().stoppingPrimary(Given.shutDown())
+                .running(SWITCHOVER)
+                .runCycle()
+                .goes(Rule.TASK_RUNS);
     }
 
     @Test

@@ -68,7 +68,10 @@ class UpgradeRulesTest {
     }
 
     private static UpgradeRecord upgraded(Role mine) {
-        return opening(mine).withPhase(Phase.UPGRADED).with(B, Progress.LINKED).with(C, Progress.LINKED);
+        return opening(mine)
+                .withPhase(Phase.UPGRADED)
+                .with(B, Progress.LINKED)
+                .with(C, Progress.LINKED);
     }
 
     private static LocalState at(Stage stage) {
@@ -176,7 +179,10 @@ class UpgradeRulesTest {
 
     @Test
     void parked_data_is_never_started_without_the_dcs_or_the_record() {
-        stopped(upgraded(Role.HOLD), Stage.PARKED).storeSilent().runCycle().goes(Rule.MAJOR_UPGRADE);
+        stopped(upgraded(Role.HOLD), Stage.PARKED)
+                .storeSilent()
+                .runCycle()
+                .goes(Rule.MAJOR_UPGRADE);
         given().down(Given.shutDown())
                 .local(at(Stage.PARKED))
                 .leader(null)

@@ -1,7 +1,7 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.LeaderKey;
@@ -114,7 +114,8 @@ class VanishedLeaseRulesTest {
                 .runCycle()
                 .goes(Rule.PROBE_LEADER, Rule.WAIT_FOR_LEASE_END);
 
-        CycleResult election = candidate.later(Duration.ofSeconds(6)).runCycle().passes(Rule.WIN_RACE);
+        CycleResult election =
+                candidate.later(Duration.ofSeconds(6)).runCycle().passes(Rule.WIN_RACE);
         assertThat(asked(election)).containsOnly(Given.C);
     }
 
@@ -151,7 +152,10 @@ class VanishedLeaseRulesTest {
 
     @Test
     void the_wait_ends_when_the_holder_says_that_it_has_stopped() {
-        candidate().member("b", m -> m.state(PostgresState.STOPPED)).runCycle().passes(Rule.WIN_RACE);
+        candidate()
+                .member("b", m -> m.state(PostgresState.STOPPED))
+                .runCycle()
+                .passes(Rule.WIN_RACE);
     }
 
     @Test
@@ -252,6 +256,9 @@ class VanishedLeaseRulesTest {
     /// This is a wait, which raises an alarm when it lasts.
     @Test
     void a_standby_that_cannot_reacquire_its_own_key_does_not_claim_to_follow() {
-        given().leader("a").deniesLease(Rule.LEASE_REGAINED).runCycle().holds(Rule.LEASE_NOT_REGAINED);
+        given().leader("a")
+                .deniesLease(Rule.LEASE_REGAINED)
+                .runCycle()
+                .holds(Rule.LEASE_NOT_REGAINED);
     }
 }

@@ -262,7 +262,8 @@ class LeaseRenewerTest {
     }
 
     @Test
-    void a_server_that_is_shutting_down_is_not_fenced_after_the_lease_was_released() throws Exception {
+    void a_server_that_is_shutting_down_is_not_fenced_after_the_lease_was_released()
+            throws Exception {
         runFor(Duration.ofSeconds(1));
         keeper.release(Deadline.after(time, TTL));
         runFor(TTL.multipliedBy(2));

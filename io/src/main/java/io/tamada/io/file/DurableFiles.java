@@ -37,8 +37,8 @@ public final class DurableFiles {
         void set(Path file) throws IOException;
     }
 
-    /// Replaces a file atomically. The new file never has more than these permissions, and does not get those that the
-    /// old file lacked.
+    /// Replaces a file atomically. The new file never has more than these permissions, and does not
+    /// get those that the old file lacked.
     ///
     /// @return false if the file already had this content
     public static boolean write(Path file, String content, Set<PosixFilePermission> permissions)
@@ -46,7 +46,8 @@ public final class DurableFiles {
         return write(file, content.getBytes(StandardCharsets.UTF_8), permissions);
     }
 
-    /// Replaces a file atomically with content in an unknown encoding. The permissions are handled as for text.
+    /// Replaces a file atomically with content in an unknown encoding. The permissions are handled
+    /// as for text.
     public static boolean write(Path file, byte[] bytes, Set<PosixFilePermission> permissions)
             throws IOException {
         if (!Files.isRegularFile(file)) {
@@ -70,8 +71,9 @@ public final class DurableFiles {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// Gives the new file these permissions and the group of the old file. If the group cannot be set, the file stays
-    /// private unless everybody may read it, because another group must not gain access.
+    /// Gives the new file these permissions and the group of the old file. If the group cannot be
+    /// set, the file stays private unless everybody may read it, because another group must not
+    /// gain access.
     private static void inherit(Path next, Path old, Set<PosixFilePermission> permissions) {
         try {
             if (permissions.contains(PosixFilePermission.GROUP_READ)) {
@@ -110,8 +112,8 @@ public final class DurableFiles {
         return true;
     }
 
-    /// Replaces a file with the content of another file of any size, unless they are equal. The permissions and
-    /// attributes are set as for a write.
+    /// Replaces a file with the content of another file of any size, unless they are equal. The
+    /// permissions and attributes are set as for a write.
     public static void copy(
             Path from, Path to, Set<PosixFilePermission> permissions, Attributes attributes)
             throws IOException {
@@ -128,7 +130,8 @@ public final class DurableFiles {
             Set<PosixFilePermission> permissions,
             Attributes attributes)
             throws IOException {
-        // The name is random and not the process ID: in a container every agent has the same ID, and a killed agent may
+        // The name is random and not the process ID: in a container every agent has the same ID,
+        // and a killed agent may
         // have left its file.
         Path temporary =
                 file.resolveSibling(
@@ -203,7 +206,8 @@ public final class DurableFiles {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException e) {
-            // Ignore the errors that PostgreSQL ignores too: a directory that cannot be opened, and EINVAL or EBADF
+            // Ignore the errors that PostgreSQL ignores too: a directory that cannot be opened, and
+            // EINVAL or EBADF
             // from syncing a directory.
             boolean unsupported =
                     e instanceof AccessDeniedException

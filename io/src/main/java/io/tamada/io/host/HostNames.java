@@ -22,7 +22,8 @@ public final class HostNames {
         return host.contains(":") || host.matches("[0-9.]+");
     }
 
-    /// Returns the loopback address that a socket gets when it is bound to this name. Empty for any other address, and for an IP address or `localhost`, where a loopback address is intended.
+    /// Returns the loopback address that a socket gets when it is bound to this name. Empty for any
+    /// other address, and for an IP address or `localhost`, where a loopback address is intended.
     public static Optional<InetAddress> hiddenLoopback(String host) {
         if (isAddress(host) || LOCALHOST.matcher(host).matches()) {
             return Optional.empty();

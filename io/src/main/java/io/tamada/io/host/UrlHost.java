@@ -58,8 +58,8 @@ public record UrlHost(String host, int port) {
         }
     }
 
-    /// Like [#forHttpClient(URI,Duration)], but does not block. The result is already complete if no
-    /// lookup is needed. A failed lookup completes it with an [UnknownHostException].
+    /// Like [#forHttpClient(URI,Duration)], but does not block. The result is already complete if
+    /// no lookup is needed. A failed lookup completes it with an [UnknownHostException].
     public static CompletableFuture<URI> forHttpClient(URI url) {
         UrlHost hostAndPort = url.getHost() == null ? of(url) : null;
         if (hostAndPort == null) {

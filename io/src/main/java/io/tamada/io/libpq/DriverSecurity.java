@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Gives a login of the JDBC driver the security settings that libpq would use. For a server on
 /// another host, first ask [LibpqEnvironment#settingUnsupportedByDriver].
 public final class DriverSecurity {
-    /// The driver's names for libpq's settings. The other settings have the same name in both, or are read by [PemSocketFactory].
+    /// The driver's names for libpq's settings. The other settings have the same name in both, or
+    /// are read by [PemSocketFactory].
     private static final Map<String, String> DRIVER_NAMES =
             Map.of(
                     "gssencmode", "gssEncMode",
@@ -41,7 +42,8 @@ public final class DriverSecurity {
             }
         }
         Map<String, String> settings = environment.complete(own);
-        // Drop these two settings. They do not make a login of the driver any safer, and each could make it fail.
+        // Drop these two settings. They do not make a login of the driver any safer, and each could
+        // make it fail.
         settings.remove("gssencmode");
         settings.remove("sslnegotiation");
         settings.computeIfPresent("require_auth", (_, methods) -> withoutOauth(methods));
@@ -67,7 +69,8 @@ public final class DriverSecurity {
         return login;
     }
 
-    /// Removes `oauth` from `require_auth`. The driver never uses that method, and rejects its name.
+    /// Removes `oauth` from `require_auth`. The driver never uses that method, and rejects its
+    /// name.
     private static @Nullable String withoutOauth(String methods) {
         if (methods.equals("oauth")) {
             return methods;

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds the security settings of a connection as libpq does. The JDBC driver reads none of the
 /// variables, and a default in a connection string overrides them.
 public final class LibpqEnvironment {
-    /// libpq's security settings. The environment variable of each is `PG` and the name in upper case, without underscores.
+    /// libpq's security settings. The environment variable of each is `PG` and the name in upper
+    /// case, without underscores.
     static final List<String> SETTINGS =
             List.of(
                     "sslmode",
@@ -51,7 +52,8 @@ public final class LibpqEnvironment {
         return variables.getOrDefault(variable, "");
     }
 
-    /// Returns the path of a file in the home directory. Newer versions of libpq use `HOME`; older ones, and the driver, use the account's home directory.
+    /// Returns the path of a file in the home directory. Newer versions of libpq use `HOME`; older
+    /// ones, and the driver, use the account's home directory.
     public Path inHome(String file) {
         Path named = Path.of(named("HOME"), file);
         return named.isAbsolute() && Files.exists(named)

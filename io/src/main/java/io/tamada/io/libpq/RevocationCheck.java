@@ -19,7 +19,8 @@ record RevocationCheck(X509TrustManager trust, List<Path> files) implements X509
 
     /// Returns `sslcrl` and the hashed names in `sslcrldir`, as far as they are readable.
     ///
-    /// @throws InputReader.Refused if one is too large; without it a revoked server would be trusted
+    /// @throws InputReader.Refused if one is too large; without it a revoked server would be
+    ///   trusted
     static List<Path> find(String file, String directory) throws IOException {
         List<Path> files = new ArrayList<>(List.of(Path.of(file)));
         if (!directory.isEmpty() && Files.isDirectory(Path.of(directory))) {
@@ -52,7 +53,9 @@ record RevocationCheck(X509TrustManager trust, List<Path> files) implements X509
         }
     }
 
-    /// Whether a certificate or its CA is revoked. The CA is looked up among the trusted ones, because the server need not send it. A CA can have several certificates for one key, and is valid if any of them is not revoked.
+    /// Whether a certificate or its CA is revoked. The CA is looked up among the trusted ones,
+    /// because the server need not send it. A CA can have several certificates for one key, and is
+    /// valid if any of them is not revoked.
     private boolean isRevoked(X509Certificate certificate, List<X509Certificate> trusted) {
         if (files.stream().anyMatch(file -> RevocationLists.isRevokedByFile(file, certificate))) {
             return true;

@@ -42,7 +42,9 @@ final class CommonNameTrust extends X509ExtendedTrustManager {
         check(chain[0], engine.getHandshakeSession());
     }
 
-    /// Rejects a certificate that matched only by a Common Name that must not be used. Java has already matched the host: an IP address with an alternative name, and a host name with the Common Name unless there is a DNS alternative name.
+    /// Rejects a certificate that matched only by a Common Name that must not be used. Java has
+    /// already matched the host: an IP address with an alternative name, and a host name with the
+    /// Common Name unless there is a DNS alternative name.
     private void check(X509Certificate certificate, @Nullable SSLSession session)
             throws CertificateException {
         String host = session == null ? null : session.getPeerHost();

@@ -152,7 +152,8 @@ public final class PemFiles {
         return Der.encode(Der.SEQUENCE, version, algorithm, Der.encode(Der.OCTET_STRING, key));
     }
 
-    /// Reads the first certificate of a PEM file. Returns empty if there is none or the file is unusable; the code that loads the file reports that error.
+    /// Reads the first certificate of a PEM file. Returns empty if there is none or the file is
+    /// unusable; the code that loads the file reports that error.
     public static Optional<CertificateScope> scope(Path file) {
         try {
             return certificates(file).getFirst() instanceof X509Certificate first

@@ -10,7 +10,9 @@ import java.util.Map;
 
 /// Finds the purposes and host names that a renewed certificate has lost.
 ///
-/// A certificate is checked against the configuration when the configuration is read. A renewal does not read it, so the new certificate is compared with the previous one instead. Not thread-safe.
+/// A certificate is checked against the configuration when the configuration is read. A renewal
+/// does not read it, so the new certificate is compared with the previous one instead. Not
+/// thread-safe.
 final class RenewalCheck {
 
     private final List<Path> files;
@@ -29,7 +31,8 @@ final class RenewalCheck {
             CertificateScope now = PemFiles.scope(file).orElse(null);
             if (now != null) {
                 CertificateScope before = previous.put(file, now);
-                // Do not compare CA certificates: the first entry of a CA file can change harmlessly.
+                // Do not compare CA certificates: the first entry of a CA file can change
+                // harmlessly.
                 if (before != null && !isAuthority(before)) {
                     compare(file, before, now, found);
                 }

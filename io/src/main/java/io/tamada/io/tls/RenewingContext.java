@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A TLS context that delegates every call to the context built from the latest files.
 ///
-/// The whole context is replaced, not only its key and trust managers. A session resumed from the old cache would bypass both, and keep the old certificate and CAs in effect.
+/// The whole context is replaced, not only its key and trust managers. A session resumed from the
+/// old cache would bypass both, and keep the old certificate and CAs in effect.
 final class RenewingContext extends SSLContext {
 
     /// @param identification the endpoint identification algorithm of its sockets; null for none

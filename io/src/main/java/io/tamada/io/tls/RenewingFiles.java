@@ -110,7 +110,8 @@ public final class RenewingFiles<T> {
         }
     }
 
-    /// Returns a digest of the files' content. Modification times are not reliable: `cp -p` and reproducible images preserve them.
+    /// Returns a digest of the files' content. Modification times are not reliable: `cp -p` and
+    /// reproducible images preserve them.
     private static byte[] digest(List<Path> files) throws IOException {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");

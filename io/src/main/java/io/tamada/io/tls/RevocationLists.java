@@ -16,7 +16,8 @@ public final class RevocationLists {
 
     private RevocationLists() {}
 
-    /// Whether a list in this file, in PEM or DER, revokes a certificate. Like libpq, it skips a file that it cannot use. The method is synchronized, so that only one file is in memory.
+    /// Whether a list in this file, in PEM or DER, revokes a certificate. Like libpq, it skips a
+    /// file that it cannot use. The method is synchronized, so that only one file is in memory.
     public static synchronized boolean isRevokedByFile(Path file, X509Certificate certificate) {
         for (ByteBuffer list : lists(file)) {
             try {
@@ -49,7 +50,8 @@ public final class RevocationLists {
         return lists;
     }
 
-    /// Reads the next revocation list from the buffer, and returns whether it revokes the certificate.
+    /// Reads the next revocation list from the buffer, and returns whether it revokes the
+    /// certificate.
     private static boolean revokes(ByteBuffer list, X509Certificate certificate)
             throws InvalidKeySpecException {
         ByteBuffer fields = Der.nextContent(Der.nextContent(list));
@@ -64,7 +66,8 @@ public final class RevocationLists {
         if (!new X500Principal(issuer).equals(certificate.getIssuerX500Principal())) {
             return false;
         }
-        // Skip the update times. Of the remaining fields, only the list of revoked certificates is a sequence.
+        // Skip the update times. Of the remaining fields, only the list of revoked certificates is
+        // a sequence.
         while (fields.hasRemaining() && Der.nextTag(fields) != Der.SEQUENCE) {
             var _ = Der.nextContent(fields);
         }

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RevocationCheckTest {
 
     @Test
-    void only_a_list_that_cannot_be_read_refuses_the_login(@TempDir Path folder) throws IOException {
+    void only_a_list_that_cannot_be_read_refuses_the_login(@TempDir Path folder)
+            throws IOException {
         byte[] half = new byte[Input.BYTES_MAX / 2 + 1];
         String file = Files.write(folder.resolve("root.crl"), half).toString();
         assertThat(RevocationCheck.find(file, folder.toString())).hasSize(1);

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param standby whether it must be a standby; otherwise it must be a primary
 /// @param member the member that publishes this address; null if none does, in which case the
-///     address may be an alias of any member
+///   address may be an alias of any member
 /// @param minTimeline a primary on an earlier timeline is a former primary
 record Candidate(Address address, boolean standby, @Nullable MemberId member, long minTimeline) {
 

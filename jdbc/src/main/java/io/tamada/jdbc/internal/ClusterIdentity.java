@@ -45,6 +45,7 @@ final class ClusterIdentity {
     private boolean decided;
 
     /// Starts without any known member.
+    ///
     /// @param configured a system identifier or [#ANY]; null to learn it
     ClusterIdentity(Set<Endpoint> seeds, @Nullable String configured) {
         this.seeds = seeds;

@@ -47,6 +47,7 @@ public final class ClusterWatcher {
     private boolean closed;
 
     /// Creates a watcher that is not shared.
+    ///
     /// @param seeds the REST APIs to ask first
     /// @param fallbackHosts servers to try, besides the listed ones, while no primary is confirmed
     public ClusterWatcher(Set<Endpoint> seeds, List<Address> fallbackHosts, ApiTls tls) {
@@ -59,6 +60,7 @@ public final class ClusterWatcher {
     }
 
     /// Returns the watcher that all connections with these settings share.
+    ///
     /// @throws IOException if the TLS files are unusable
     static synchronized ClusterWatcher shared(
             Set<Endpoint> seeds, List<Address> fallbackHosts, ApiTls tls, @Nullable String systemId)
@@ -112,7 +114,10 @@ public final class ClusterWatcher {
         topology.decideIdentity(caller.isAwaitingFirstResponses(), System.nanoTime());
         List<Candidate> found =
                 topology.candidates(
-                        caller.target(), caller.turn(), caller.isAwaitingFirstResponses(), System.nanoTime());
+                        caller.target(),
+                        caller.turn(),
+                        caller.isAwaitingFirstResponses(),
+                        System.nanoTime());
         if (found.isEmpty() && !topology.hasMembers()) {
             List<IOException> failures = new ArrayList<>(topology.failures().values());
             failures.removeIf(failure -> !Failures.isTlsRejection(failure));
@@ -141,6 +146,7 @@ public final class ClusterWatcher {
     }
 
     /// Checks the server of a new connection.
+    ///
     /// @throws SQLException if the server belongs to another cluster, or is a former primary
     synchronized Login identify(Candidate server, ServerFacts facts) throws SQLException {
         return topology.identify(server, facts, System.nanoTime());

@@ -206,6 +206,7 @@ public final class ConnectionSettings {
     }
 
     /// Replaces the login timeout.
+    ///
     /// @param seconds 0 keeps the configured timeout
     public ConnectionSettings withLoginTimeout(int seconds) {
         Map<String, String> changed = new HashMap<>(properties);

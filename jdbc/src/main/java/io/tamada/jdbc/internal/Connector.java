@@ -111,9 +111,11 @@ final class Connector {
                         return session;
                     }
                     attempt.cancel();
-                    throw new SQLException("The server is a former primary", Failures.CANNOT_CONNECT_NOW);
+                    throw new SQLException(
+                            "The server is a former primary", Failures.CANNOT_CONNECT_NOW);
                 } catch (SQLException e) {
-                    failures.put(candidate, new Failure(e, System.nanoTime(), retryDelay(candidate, e)));
+                    failures.put(
+                            candidate, new Failure(e, System.nanoTime(), retryDelay(candidate, e)));
                 }
             }
         }
@@ -154,7 +156,8 @@ final class Connector {
                     .ifPresent(next ->
                             running.put(
                                     next,
-                                    ConnectAttempt.start(next, settings, watcher, finished::release)));
+                                    ConnectAttempt.start(
+                                            next, settings, watcher, finished::release)));
         }
     }
 

@@ -109,6 +109,7 @@ final class JdbcProxy implements InvocationHandler {
     }
 
     /// Wraps the connection of a session.
+    ///
     /// @param retired whether pools should replace the connection although it works
     static Connection of(Session session, BooleanSupplier retired) {
         return (Connection) new JdbcProxy(session, retired, session.connection(), null, "").wrapper;

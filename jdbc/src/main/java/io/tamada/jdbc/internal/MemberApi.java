@@ -37,6 +37,7 @@ final class MemberApi {
     private record Response(boolean ok, Json body) {}
 
     /// Requests the member's status.
+    ///
     /// @param lagLimits the limits to check if the member is a standby
     /// @param urgent whether a primary is being waited for
     Report status(Set<Long> lagLimits, boolean urgent) throws IOException {

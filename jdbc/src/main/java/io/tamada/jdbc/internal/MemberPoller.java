@@ -45,6 +45,7 @@ final class MemberPoller {
         void answered(Endpoint endpoint, StatusPollResult answer);
 
         /// Receives the member list.
+        ///
         /// @param members empty if the member could not list them
         void listed(Endpoint endpoint, List<Member> members);
     }
@@ -113,7 +114,9 @@ final class MemberPoller {
             urgent |= demand.urgent();
             lagLimits.addAll(demand.lagLimits());
         }
-        if (!urgent && served.containsAll(recipients) && System.nanoTime() - askedAt < STATUS_INTERVAL) {
+        if (!urgent
+                && served.containsAll(recipients)
+                && System.nanoTime() - askedAt < STATUS_INTERVAL) {
             return;
         }
         askedAt = System.nanoTime();
@@ -123,7 +126,8 @@ final class MemberPoller {
             report = api.status(lagLimits, urgent);
         } catch (IOException e) {
             role = Role.OTHER;
-            recipients.forEach(each -> each.answered(key.endpoint(), new StatusPollResult.Failure(e)));
+            recipients.forEach(
+                    each -> each.answered(key.endpoint(), new StatusPollResult.Failure(e)));
             return;
         }
         recipients.forEach(each -> each.answered(key.endpoint(), report));

@@ -33,7 +33,7 @@ sealed interface StatusPollResult {
     ///
     /// @param systemId null if the member has no data
     /// @param upgrade the system identifiers of the last major upgrade, if the cluster continues
-    ///     with this data
+    ///   with this data
     record DataIdentity(@Nullable String systemId, List<String> upgrade) {}
 
     enum Role {

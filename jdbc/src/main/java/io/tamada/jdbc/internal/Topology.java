@@ -145,6 +145,7 @@ final class Topology {
     }
 
     /// Adds the state that a DCS watch has reported.
+    ///
     /// @param leader the member that holds the leader key, if it runs as a primary
     void watched(
             String scope,
@@ -183,7 +184,8 @@ final class Topology {
         String rejection = identity.admit(facts, report != null);
         decideIdentity(true, now);
         if (rejection != null) {
-            throw new SQLException("The server is not accepted: " + rejection, Failures.CANNOT_CONNECT_NOW);
+            throw new SQLException(
+                    "The server is not accepted: " + rejection, Failures.CANNOT_CONNECT_NOW);
         }
         if (facts.timeline() != 0 && facts.timeline() < server.minTimeline()) {
             throw new SQLException(
@@ -388,7 +390,7 @@ final class Topology {
     ///
     /// @param turn spreads connections over equally suitable servers
     /// @param keepWaiting whether to offer only confirmed servers while the first responses are
-    ///     outstanding
+    ///   outstanding
     List<Candidate> candidates(Target target, int turn, boolean keepWaiting, long now) {
         boolean waits = keepWaiting && !listedOrFailed.containsAll(endpoints());
         if (dispute(now) != null || (waits && !sites.isChosen() && hasSeveralScopes())) {
@@ -451,7 +453,9 @@ final class Topology {
     private boolean isExcluded(MemberId id, long now) {
         Member member = members.get(id);
         return !isLinked(id.scope())
-                || (member != null && foreign.contains(member.api()) && polledReport(id, now) == null);
+                || (member != null
+                        && foreign.contains(member.api())
+                        && polledReport(id, now) == null);
     }
 
     private List<Candidate> primaries(boolean onlyConfirmed, long now) {

@@ -28,7 +28,9 @@ class ClusterIdentityTest {
 
     private static Topology url(@Nullable String systemId, String... hosts) {
         return new Topology(
-                Set.copyOf(Stream.of(hosts).map(ClusterIdentityTest::api).toList()), List.of(), systemId);
+                Set.copyOf(Stream.of(hosts).map(ClusterIdentityTest::api).toList()),
+                List.of(),
+                systemId);
     }
 
     private static Endpoint api(String host) {
@@ -80,7 +82,8 @@ class ClusterIdentityTest {
 
     @ParameterizedTest
     @CsvSource({"other, 2", "shop, 2", "copy, 1"})
-    void another_cluster_is_not_tried_and_aborts_no_session(String scope, String id) throws SQLException {
+    void another_cluster_is_not_tried_and_aborts_no_session(String scope, String id)
+            throws SQLException {
         Login session = healthy();
         fails("a");
         for (Role role : Role.values()) {

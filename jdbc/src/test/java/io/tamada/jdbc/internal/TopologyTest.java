@@ -18,7 +18,8 @@ class TopologyTest {
 
     private static final long LIMIT = 1024;
     private static final Target STANDBY = new Target(Target.Kind.STANDBY, Target.ANY_LAG, true);
-    private static final StatusPollResult.DataIdentity DATA = new StatusPollResult.DataIdentity("1", List.of());
+    private static final StatusPollResult.DataIdentity DATA =
+            new StatusPollResult.DataIdentity("1", List.of());
     private static final ServerFacts FACTS = new ServerFacts(false, "shop", "1", 2, "notice");
 
     private final Topology topology = new Topology(Set.of(api("a"), api("b")), List.of(), "1");

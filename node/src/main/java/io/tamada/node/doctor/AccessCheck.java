@@ -92,6 +92,7 @@ final class AccessCheck implements Check {
     }
 
     /// The `pg_hba.conf` entries to check, and where they come from.
+    ///
     /// @param admitsAgent whether the bootstrap adds the entry that the agent needs
     private record Source(String name, List<String> lines, boolean admitsAgent) {}
 
@@ -149,7 +150,8 @@ final class AccessCheck implements Check {
         if (empty.equals(context.text("postgresql", "authentication", role, "password"))) {
             found.add(
                     Topic.PG_HBA.warning(
-                            context.nameAndLocation("postgresql", "authentication", role, "password")
+                            context.nameAndLocation(
+                                            "postgresql", "authentication", role, "password")
                                     + ": is empty",
                             "PostgreSQL never accepts an empty password",
                             "set a password, or remove the setting and use certificates"));

@@ -60,6 +60,7 @@ final class CertificateCheck implements Check {
 
     /// Reads the certificates in a file, or returns the previous ones if the file is unusable or
     /// does not match its key.
+    ///
     /// @param key null for a file of CAs
     private List<X509Certificate> certificates(
             Path file, @Nullable Path key, @Nullable String password) {

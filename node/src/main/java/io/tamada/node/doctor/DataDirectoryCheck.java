@@ -91,7 +91,8 @@ final class DataDirectoryCheck implements Check {
         }
     }
 
-    private static void checkPermissions(DiagnosticContext context, Path data, List<Finding> found) {
+    private static void checkPermissions(
+            DiagnosticContext context, Path data, List<Finding> found) {
         try {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(data);
             if (permissions.contains(PosixFilePermission.GROUP_WRITE)

@@ -16,7 +16,7 @@ import java.util.List;
 ///
 /// @param result the last response
 /// @param latency the duration of the slower of two timed reads, which follow a first read that
-///     connects; zero without a response
+///   connects; zero without a response
 /// @param causes why a read has failed, if the backend knows
 /// @param voters the addresses of an embedded DCS's voters; empty if they are unknown
 record DcsProbe(ReadResult result, Duration latency, List<Finding> causes, List<String> voters) {

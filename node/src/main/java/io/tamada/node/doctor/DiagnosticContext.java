@@ -47,7 +47,8 @@ public record DiagnosticContext(
     }
 
     DiagnosticContext withView(ClusterView seen) {
-        return new DiagnosticContext(local, findings, environment, machine, time, isServerRunning, seen);
+        return new DiagnosticContext(
+                local, findings, environment, machine, time, isServerRunning, seen);
     }
 
     /// Returns the dynamic configuration from the DCS, else the initial one of a new cluster.

@@ -13,6 +13,7 @@ final class PartnerList {
     private PartnerList() {}
 
     /// Returns a warning if the partners and the voters differ.
+    ///
     /// @param section the name of the DCS section
     /// @param own this member's address; null if it is not a voter
     /// @param voters empty if they are unknown

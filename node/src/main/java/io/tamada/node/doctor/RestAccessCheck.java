@@ -34,7 +34,8 @@ final class RestAccessCheck implements Check {
             RestSettings settings = RestSettings.of(section);
             PeerSettings peers = PeerSettings.of(local.document().section("ctl"), section);
             return Stream.concat(
-                            checkAccessControl(settings).stream(), checkCertificateTrust(settings, peers).stream())
+                            checkAccessControl(settings).stream(),
+                            checkCertificateTrust(settings, peers).stream())
                     .toList();
         } catch (IllegalArgumentException _) {
             // The validation reports it.
@@ -58,7 +59,8 @@ final class RestAccessCheck implements Check {
 
     /// Checks this member's certificate against its own trusted CAs, assuming that the other
     /// members trust the same CAs.
-    private static Optional<Finding> checkCertificateTrust(RestSettings settings, PeerSettings peers) {
+    private static Optional<Finding> checkCertificateTrust(
+            RestSettings settings, PeerSettings peers) {
         RestSettings.Tls tls = settings.tls();
         if (tls == null || peers.verification() == PeerSettings.Verification.NONE) {
             return Optional.empty();

@@ -32,7 +32,8 @@ final class SecretsCheck implements Check {
         return found.stream().distinct().toList();
     }
 
-    private static void checkPermissions(LocalConfiguration local, String role, List<Finding> found) {
+    private static void checkPermissions(
+            LocalConfiguration local, String role, List<Finding> found) {
         String[] path = {"postgresql", "authentication", role, "password"};
         if (local.document().at(path) == null) {
             return;

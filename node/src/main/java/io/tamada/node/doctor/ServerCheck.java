@@ -63,7 +63,8 @@ final class ServerCheck implements Check {
         private void checkLocalServer() throws InterruptedException {
             ServerAddress address = logins.localAddress();
             String user = settings.superuser.usernameOrSystemUser();
-            try (PersistentSession sql = new PersistentSession(_ -> logins.connectAsSuperuser(address))) {
+            try (PersistentSession sql =
+                    new PersistentSession(_ -> logins.connectAsSuperuser(address))) {
                 if (!"on".equals(sql.one(LOGIN_TIMEOUT, "SHOW is_superuser"))) {
                     found.add(
                             Topic.SERVER.problem(

@@ -119,7 +119,8 @@ final class TlsCheck implements Check {
         }
     }
 
-    private static void checkKeyPermissions(String location, Path key, List<Finding> found) throws IOException {
+    private static void checkKeyPermissions(String location, Path key, List<Finding> found)
+            throws IOException {
         if (Files.getPosixFilePermissions(key).contains(PosixFilePermission.OTHERS_READ)) {
             found.add(
                     Topic.TLS.warning(

@@ -46,7 +46,7 @@ enum Topic {
     /// Returns a finding of this topic.
     ///
     /// @param setting the dotted name of the setting, to which the report adds its location; empty
-    ///     for none
+    ///   for none
     Finding finding(Severity severity, String setting, String what, String why, String remedy) {
         return new Finding(new AlarmCode(id, severity, id), severity, setting, what, why, remedy);
     }

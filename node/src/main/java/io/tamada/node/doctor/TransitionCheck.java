@@ -31,7 +31,8 @@ public final class TransitionCheck implements Check {
         return settings(context.local()).stream()
                 .map(name ->
                         Topic.SECRETS.warning(
-                                context.nameAndLocation(name.split("\\.")) + ": a change is not finished",
+                                context.nameAndLocation(name.split("\\."))
+                                        + ": a change is not finished",
                                 "this member still accepts what the change is meant to replace",
                                 "finish the change on all members as docs/security.md describes, which removes this setting"))
                 .toList();

@@ -127,6 +127,7 @@ public record MemberCertificates(TimeSource time) {
     }
 
     /// Returns the CA's certificate and key in a directory, and fails if either is unreadable.
+    ///
     /// @param alternative what a user without the CA's key can do
     private static OpenSsl.Pair authorityIn(Path directory, String alternative) {
         OpenSsl.Pair authority = OpenSsl.Pair.in(directory.toAbsolutePath(), CA);

@@ -129,7 +129,8 @@ public final class MemberFiles {
 
     /// Returns the settings in which a file listens on all addresses although its template does
     /// not.
-    public static List<String> wildcardListenSettings(ConfigDocument template, ConfigDocument file) {
+    public static List<String> wildcardListenSettings(
+            ConfigDocument template, ConfigDocument file) {
         return Stream.of("restapi", "postgresql")
                 .filter(section -> isWildcard(file.at(section, "listen")))
                 .filter(section -> !isWildcard(template.at(section, "listen")))

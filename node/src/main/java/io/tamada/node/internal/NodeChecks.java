@@ -86,11 +86,15 @@ public final class NodeChecks {
         return texts.stream()
                 .map(text ->
                         new Diagnostic(
-                                Diagnostic.Severity.NOTICE, SourceLocation.of(copy.toString()), "", text))
+                                Diagnostic.Severity.NOTICE,
+                                SourceLocation.of(copy.toString()),
+                                "",
+                                text))
                 .toList();
     }
 
-    private static Diagnostic downgradeIfNotCreated(LocalConfiguration configuration, Diagnostic found) {
+    private static Diagnostic downgradeIfNotCreated(
+            LocalConfiguration configuration, Diagnostic found) {
         String[] path = found.path().split("\\.", -1);
         boolean missing =
                 CREATED_LATER.contains(path[path.length - 1])

@@ -93,9 +93,12 @@ public final class Preflight {
         // Invalid dynamic settings have already been reported, and are ignored.
         ClusterSettings first =
                 ClusterSettings.of(
-                        configuration.interpretDynamic(configuration.initialDynamicConfig(), new ArrayList<>()));
+                        configuration.interpretDynamic(
+                                configuration.initialDynamicConfig(), new ArrayList<>()));
         checkSection("postgresql", () -> new LiveSettings(configuration).postgres(first));
-        checkSection("pgbouncer", () -> PoolerSettings.of(configuration.document().section("pgbouncer")));
+        checkSection(
+                "pgbouncer",
+                () -> PoolerSettings.of(configuration.document().section("pgbouncer")));
         checkSection("restapi", () -> RestSettings.of(configuration.document().section("restapi")));
     }
 

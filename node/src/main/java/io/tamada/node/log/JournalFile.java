@@ -163,7 +163,11 @@ public final class JournalFile implements JournalSink, AutoCloseable {
             closeForReopen();
             if (!failing) {
                 failing = true;
-                LOG.log(failureLevel, "Failed to write the journal to {0}: {1}", path, e.toString());
+                LOG.log(
+                        failureLevel,
+                        "Failed to write the journal to {0}: {1}",
+                        path,
+                        e.toString());
             }
         } catch (RuntimeException e) {
             // One bad entry must not stop the journal.

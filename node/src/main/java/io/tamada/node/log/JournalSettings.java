@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// because every member has a data directory of its own. It is never inside that directory, which
 /// is copied to other members and must be empty for a clone.
 ///
-/// @param isDirectoryConfigured whether the user has configured the directory, and so expects a file there
+/// @param isDirectoryConfigured whether the user has configured the directory, and so expects a
+///   file there
 /// @param mode the file permissions; -1 for the default of [RotatingFile]
 /// @param fileNum the number of rotated files to keep
 /// @param observations whether to also write the input of each decision

@@ -53,6 +53,7 @@ final class AdminConsole {
     }
 
     /// Reads the current state of this PgBouncer.
+    ///
     /// @param mayBePaused whether a `PAUSE` may have been sent and not undone
     ObservedPoolerState observe(boolean mayBePaused) throws IOException, InterruptedException {
         List<ObservedPoolerState.Database> databases = new ArrayList<>();
@@ -85,7 +86,8 @@ final class AdminConsole {
     /// only in the error message for another `PAUSE`. That command leaves an error in PgBouncer's
     /// log, so it is sent only if a pause is likely. A paused PgBouncer has no idle server
     /// connections.
-    private boolean isPausedWithoutState(boolean mayBePaused, List<ObservedPoolerState.Server> servers)
+    private boolean isPausedWithoutState(
+            boolean mayBePaused, List<ObservedPoolerState.Server> servers)
             throws IOException, InterruptedException {
         boolean suspected =
                 mayBePaused

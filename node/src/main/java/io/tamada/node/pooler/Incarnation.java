@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// identifier, so a comparison also detects a change that was reverted between two checks.
 ///
 /// @param timeline the timeline of a primary, or [#IN_RECOVERY] for a standby, whose timeline
-///     changes have no effect on its clients
+///   changes have no effect on its clients
 record Incarnation(SystemId system, int timeline) {
 
     static final int IN_RECOVERY = 0;

@@ -37,7 +37,7 @@ enum LoginSource {
     /// Returns where a PgBouncer that [looks up users][#looksUpUsers] finds this user.
     ///
     /// @param known the result of `SHOW USERS`; empty if it is incomplete. From PgBouncer 1.23 on
-    ///     it also lists users that were looked up, so the files must be read to distinguish them.
+    ///   it also lists users that were looked up, so the files must be read to distinguish them.
     static LoginSource of(String user, Map<String, String> config, Set<String> known) {
         if (!known.isEmpty() && !known.contains(user)) {
             return DATABASE;

@@ -19,7 +19,8 @@ record ObservedPoolerState(boolean paused, List<Database> databases, List<Server
     /// @param address its host is an IP address, or `unix`
     /// @param closeNeeded whether it was opened before a change of the configuration. Before
     ///   PgBouncer 1.24, any `RELOAD` sets this if TLS to the server is allowed.
-    record Server(String database, PoolerTarget.Address address, boolean active, boolean closeNeeded) {}
+    record Server(
+            String database, PoolerTarget.Address address, boolean active, boolean closeNeeded) {}
 
     boolean hasTransactions() {
         return servers.stream().anyMatch(Server::active);
@@ -40,7 +41,8 @@ record ObservedPoolerState(boolean paused, List<Database> databases, List<Server
                 return "connects to " + database.address() + " instead of " + wanted;
             }
         }
-        return databases.stream().anyMatch(database -> file.isMarkerDbname(database.dbname(), target))
+        return databases.stream()
+                        .anyMatch(database -> file.isMarkerDbname(database.dbname(), target))
                 ? null
                 : "has not loaded " + file.path() + ", which names " + wanted;
     }
@@ -58,7 +60,9 @@ record ObservedPoolerState(boolean paused, List<Database> databases, List<Server
         for (Database database : databases) {
             if (database.name().equals(IncludeFile.MARKER)) {
                 Incarnation server = Incarnation.recordedIn(database.dbname());
-                return server == null ? null : new CachedServerParameters(database.address(), server);
+                return server == null
+                        ? null
+                        : new CachedServerParameters(database.address(), server);
             }
         }
         return null;
@@ -81,7 +85,9 @@ record ObservedPoolerState(boolean paused, List<Database> databases, List<Server
     }
 
     private static boolean isAt(
-            PoolerTarget.Address server, PoolerTarget.Address wanted, Predicate<InetAddress> isWanted) {
+            PoolerTarget.Address server,
+            PoolerTarget.Address wanted,
+            Predicate<InetAddress> isWanted) {
         return server.port() == wanted.port()
                 && !server.host().equals("unix")
                 && isWanted.test(InetAddress.ofLiteral(server.host()));

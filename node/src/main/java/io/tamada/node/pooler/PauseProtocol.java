@@ -47,7 +47,8 @@ record PauseProtocol(MemberRelay relay) {
     }
 
     /// Asks the member that requested a pause whether it still wants it.
-    PauseConfirmation confirm(@Nullable MemberStatus leader, Deadline by) throws InterruptedException {
+    PauseConfirmation confirm(@Nullable MemberStatus leader, Deadline by)
+            throws InterruptedException {
         Integer status = leader == null ? null : post(leader, Map.of("action", "confirm"), by);
         return status == null
                 ? PauseConfirmation.NONE

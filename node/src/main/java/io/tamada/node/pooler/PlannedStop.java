@@ -34,8 +34,8 @@ enum PlannedStop {
             case SHUTDOWN ->
                     me.equals(view.leaderName())
                                     && view.members().values().stream()
-                                            .anyMatch(
-                                                    other -> mayBecomeLeader(other, me, view, settings))
+                                            .anyMatch(other ->
+                                                    mayBecomeLeader(other, me, view, settings))
                             ? REQUIRED
                             : NONE;
             case UPGRADE -> OPTIONAL;

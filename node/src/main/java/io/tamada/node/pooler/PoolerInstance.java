@@ -140,6 +140,7 @@ final class PoolerInstance {
     }
 
     /// Raises or clears the alarm for a shared port.
+    ///
     /// @return whether other processes share the address
     private boolean checkSharing() {
         boolean shared = console.isShared();
@@ -190,16 +191,21 @@ final class PoolerInstance {
         return parametersCurrent && pointed;
     }
 
-    private boolean discardCachedParameters(CachedServerParameters current) throws InterruptedException {
+    private boolean discardCachedParameters(CachedServerParameters current)
+            throws InterruptedException {
         return alarms.target()
                 .reconcile(
                         name + " greeting",
                         () ->
-                                cachedParameters != null && cachedParameters.isOutdatedBy(current, file != null)
-                                        ? withName("may report a former role or version of the server")
+                                cachedParameters != null
+                                                && cachedParameters.isOutdatedBy(
+                                                        current, file != null)
+                                        ? withName(
+                                                "may report a former role or version of the server")
                                         : null,
                         () -> {
-                            String error = renewPools(Objects.requireNonNull(cachedParameters), current);
+                            String error =
+                                    renewPools(Objects.requireNonNull(cachedParameters), current);
                             if (error == null) {
                                 cachedParameters = current;
                             }
@@ -207,7 +213,8 @@ final class PoolerInstance {
                         });
     }
 
-    private @Nullable String renewPools(CachedServerParameters cached, CachedServerParameters current)
+    private @Nullable String renewPools(
+            CachedServerParameters cached, CachedServerParameters current)
             throws IOException, InterruptedException {
         if (file != null && !observed.paused() && cached.isRolledBackBy(current)) {
             // A pool never forgets a tracked parameter, and fails every client if the older server

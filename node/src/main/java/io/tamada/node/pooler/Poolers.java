@@ -54,7 +54,8 @@ public final class Poolers implements AutoCloseable {
     private final PoolerAlarms alarms;
     private final @Nullable IncludeFile file;
     private final List<PoolerInstance> instances;
-    private final AtomicReference<WantedPoolerState> wanted = new AtomicReference<>(WantedPoolerState.UNKNOWN);
+    private final AtomicReference<WantedPoolerState> wanted =
+            new AtomicReference<>(WantedPoolerState.UNKNOWN);
     private final Semaphore wakeUps = new Semaphore(0);
 
     /// Has a permit after the wanted state has changed.
@@ -121,7 +122,9 @@ public final class Poolers implements AutoCloseable {
     void awaitSuccessor() {
         Deadline election = Deadline.after(time, ELECTION_MAX);
         try {
-            for (WantedPoolerState.RequestedPause hold = wanted.get().hold(); hold != null; hold = wanted.get().hold()) {
+            for (WantedPoolerState.RequestedPause hold = wanted.get().hold();
+                    hold != null;
+                    hold = wanted.get().hold()) {
                 if (hold.until().hasPassed() || (election.hasPassed() && !hasSuccessor(hold))) {
                     LOG.log(
                             System.Logger.Level.WARNING,
@@ -254,7 +257,8 @@ public final class Poolers implements AutoCloseable {
         return leader != null && !leader.equals(hold.leader());
     }
 
-    private boolean isPauseStillWanted(WantedPoolerState.RequestedPause hold) throws InterruptedException {
+    private boolean isPauseStillWanted(WantedPoolerState.RequestedPause hold)
+            throws InterruptedException {
         if (hold.until().hasPassed()) {
             return false;
         }

@@ -71,6 +71,7 @@ final class PsqlSession implements AutoCloseable {
     }
 
     /// Starts `psql`.
+    ///
     /// @param psql the program with its connection settings
     PsqlSession(Command psql) throws IOException {
         process =

@@ -27,6 +27,7 @@ final class ResumeTimer {
     private final Process process;
 
     /// Starts the timer.
+    ///
     /// @param psql the program with its connection settings
     ResumeTimer(Command psql, Duration timeout) throws IOException {
         String seconds = Long.toString(timeout.toSeconds() + 1);

@@ -35,11 +35,13 @@ record WantedPoolerState(@Nullable PoolerTarget target, @Nullable RequestedPause
         if (leader == null || url == null || (hold == null && !acceptsClients(leader))) {
             return this;
         }
-        boolean succeeded = hold != null && !hold.leader().equals(leader.name()) && acceptsClients(leader);
+        boolean succeeded =
+                hold != null && !hold.leader().equals(leader.name()) && acceptsClients(leader);
         Incarnation incarnation =
                 Incarnation.of(
                         view.systemId(), leader, target == null ? null : target.incarnation());
-        return new WantedPoolerState(new PoolerTarget(leader.name(), url, incarnation), succeeded ? null : hold);
+        return new WantedPoolerState(
+                new PoolerTarget(leader.name(), url, incarnation), succeeded ? null : hold);
     }
 
     /// Whether the leader accepts clients as the primary or the standby leader. A leader with the

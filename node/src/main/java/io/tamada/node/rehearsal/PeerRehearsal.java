@@ -165,7 +165,8 @@ final class PeerRehearsal {
         return Objects.toString(report.observed().configuredAt(), "");
     }
 
-    private void logIn(LocalSnapshot own, MemberStatus member, Peer peer) throws InterruptedException {
+    private void logIn(LocalSnapshot own, MemberStatus member, Peer peer)
+            throws InterruptedException {
         // The servers differ on purpose during a major upgrade, and so do access rules that depend
         // on the role. Skip the logins, and discard their earlier results.
         if (own.view().upgrade() != null
@@ -218,7 +219,8 @@ final class PeerRehearsal {
 
     /// Tries a login. A failure is reported only if the server has not been stopped or promoted
     /// since its last status.
-    private Rehearsal confirmedLogin(PeerRoutes.Login login, LocalSnapshot own, MemberStatus member, Peer peer)
+    private Rehearsal confirmedLogin(
+            PeerRoutes.Login login, LocalSnapshot own, MemberStatus member, Peer peer)
             throws InterruptedException {
         ExpectedServer server = expected(own, member);
         if (server == null) {
@@ -252,7 +254,8 @@ final class PeerRehearsal {
                 own.status().settings().isStandbyCluster() ? Set.of() : others);
     }
 
-    private void attempt(Peer peer, Route route, RouteSchedule.Circumstances circumstances, Attempt attempt)
+    private void attempt(
+            Peer peer, Route route, RouteSchedule.Circumstances circumstances, Attempt attempt)
             throws InterruptedException {
         RouteSchedule trial = trials.get(route);
         if (trial == null || !trial.isDue(circumstances, routes.time().nanos())) {

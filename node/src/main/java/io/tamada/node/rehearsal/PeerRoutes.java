@@ -32,7 +32,7 @@ record PeerRoutes(MemberRelay relay, TimeSource time) {
     /// Requests a member's status. The relay treats a response from another member as no response.
     ///
     /// @param cached whether to accept a cached status, which saves a standby an HA cycle and a
-    ///     read of the DCS
+    ///   read of the DCS
     Status status(Peer peer, boolean cached) throws InterruptedException {
         String path = cached ? "/patroni?cached=true" : "/patroni";
         MemberRelay.Reply reply =
@@ -64,7 +64,8 @@ record PeerRoutes(MemberRelay relay, TimeSource time) {
 
     private static Rehearsal failure(MemberRelay.Reply reply) {
         return switch (reply) {
-            case MemberRelay.Reply.NoMemberResponse(String problem) -> Result.UNREACHABLE.because(problem);
+            case MemberRelay.Reply.NoMemberResponse(String problem) ->
+                    Result.UNREACHABLE.because(problem);
             case MemberRelay.Reply.Answered(int code, _, String text) ->
                     (code == 401 || code == 403 ? Result.REFUSED : Result.UNREACHABLE)
                             .because(code + " " + text.lines().findFirst().orElse(""));

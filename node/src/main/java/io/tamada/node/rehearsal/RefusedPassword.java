@@ -39,7 +39,7 @@ final class RefusedPassword {
     /// Logs in, or throws the earlier refusal.
     ///
     /// @param configuration a value that changes when this member is reloaded or gets another
-    ///     password
+    ///   password
     synchronized @Nullable String logIn(MemberName member, Object configuration, Login login)
             throws SQLException {
         if (refusal != null && refusal.password().stillApplies(configuration)) {

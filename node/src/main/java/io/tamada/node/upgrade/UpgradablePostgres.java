@@ -35,7 +35,8 @@ public final class UpgradablePostgres extends ForwardingPostgresControl implemen
     private final LocalUpgrade localUpgrade;
 
     /// Wraps a control that delegates to `server`.
-    public UpgradablePostgres(PostgresControl control, LocalServer server, LocalUpgrade localUpgrade) {
+    public UpgradablePostgres(
+            PostgresControl control, LocalServer server, LocalUpgrade localUpgrade) {
         super(control);
         this.server = server;
         this.localUpgrade = localUpgrade;

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The example configurations give a working cluster: their servers accept their agents and the other members.
+/// The example configurations give a working cluster: their servers accept their agents and the
+/// other members.
 class ExamplesTest {
 
     private static final Path TOP = Path.of("..").toAbsolutePath().normalize();

@@ -125,8 +125,7 @@ class JournalFileTest {
     }
 
     @Test
-    void the_journal_of_an_earlier_run_is_continued_even_if_truncated()
-            throws IOException {
+    void the_journal_of_an_earlier_run_is_continued_even_if_truncated() throws IOException {
         Files.createDirectory(directory.resolve("logs"));
         try (JournalFile journal = start(settings(Map.of()))) {
             journal.note(decision(1, "first"));

@@ -57,8 +57,10 @@ class CachedServerParametersTest {
                 requireNonNull(
                         Incarnation.of(
                                 new SystemId(system), leader(role, state, timeline), before));
-        CachedServerParameters cached = new CachedServerParameters(new PoolerTarget.Address("pg1", 5432), before);
-        CachedServerParameters current = new CachedServerParameters(new PoolerTarget.Address(host, 5432), now);
+        CachedServerParameters cached =
+                new CachedServerParameters(new PoolerTarget.Address("pg1", 5432), before);
+        CachedServerParameters current =
+                new CachedServerParameters(new PoolerTarget.Address(host, 5432), now);
 
         assertThat(cached.isOutdatedBy(current, true)).isEqualTo(withFile);
         assertThat(cached.isOutdatedBy(current, false)).isEqualTo(withoutFile);

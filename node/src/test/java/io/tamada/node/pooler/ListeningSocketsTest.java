@@ -33,14 +33,16 @@ class ListeningSocketsTest {
         "false, 0.0.0.0, 0.0.0.0, 2",
         "true, 127.0.0.1, 127.0.0.2, 1"
     })
-    void counts_the_sockets_that_share_an_address(boolean ipv4, String first, String second, int count)
-            throws IOException {
+    void counts_the_sockets_that_share_an_address(
+            boolean ipv4, String first, String second, int count) throws IOException {
         try (ServerSocketChannel one = listen(ipv4, first, 0)) {
             int port = one.socket().getLocalPort();
             assertThat(ListeningSockets.count("127.0.0.1", port)).isOne();
             try (ServerSocketChannel _ = listen(ipv4, second, port)) {
                 assertThat(ListeningSockets.count("127.0.0.1", port)).isEqualTo(count);
-                assertThat(ListeningSockets.count("198.51.100.1", port)).as("another host").isZero();
+                assertThat(ListeningSockets.count("198.51.100.1", port))
+                        .as("another host")
+                        .isZero();
             }
         }
     }

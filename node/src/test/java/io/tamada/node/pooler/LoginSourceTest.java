@@ -33,7 +33,8 @@ class LoginSourceTest {
         "any, lookup, postgres, false",
         "pam, lookup, postgres, false"
     })
-    void users_are_looked_up_with_most_authentication_methods(String type, String user, String database, boolean looksUp) {
+    void users_are_looked_up_with_most_authentication_methods(
+            String type, String user, String database, boolean looksUp) {
         assertThat(
                         LoginSource.looksUpUsers(
                                 Map.of(
@@ -55,7 +56,8 @@ class LoginSourceTest {
         "'\"stranger\" \"a\"', UNKNOWN",
         "'', UNKNOWN"
     })
-    void the_file_decides_if_it_is_pgbouncers_own(String content, LoginSource source) throws IOException {
+    void the_file_decides_if_it_is_pgbouncers_own(String content, LoginSource source)
+            throws IOException {
         assertThat(LoginSource.of("tamada", Map.of("auth_file", file("users", content)), KNOWN))
                 .isEqualTo(source);
     }

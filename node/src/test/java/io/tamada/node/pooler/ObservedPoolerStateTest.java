@@ -33,7 +33,10 @@ class ObservedPoolerStateTest {
                 false,
                 List.of(
                         new Database(
-                                IncludeFile.MARKER, address, file.markerDbname(target(address)), false),
+                                IncludeFile.MARKER,
+                                address,
+                                file.markerDbname(target(address)),
+                                false),
                         new Database("reports", OLD, "app", false)),
                 List.of());
     }
@@ -46,7 +49,9 @@ class ObservedPoolerStateTest {
         assertThat(loaded(FILE, OLD).misdirection(FILE, target(NEW)))
                 .contains("pg1:5432 instead of pg2:5432");
         assertThat(loaded(FILE, NEW).misdirection(resized, target(NEW))).contains("has not loaded");
-        assertThat(new ObservedPoolerState(false, List.of(), List.of()).misdirection(FILE, target(NEW)))
+        assertThat(
+                        new ObservedPoolerState(false, List.of(), List.of())
+                                .misdirection(FILE, target(NEW)))
                 .contains("has not loaded");
     }
 
@@ -57,7 +62,8 @@ class ObservedPoolerStateTest {
         assertThat(loaded(FILE, OLD).recordedParameters())
                 .isNotNull()
                 .isEqualTo(target(OLD).serverParameters());
-        assertThat(new ObservedPoolerState(false, List.of(earlier), List.of()).recordedParameters()).isNull();
+        assertThat(new ObservedPoolerState(false, List.of(earlier), List.of()).recordedParameters())
+                .isNull();
     }
 
     @Test

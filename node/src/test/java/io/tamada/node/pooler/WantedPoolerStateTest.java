@@ -15,9 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WantedPoolerStateTest {
 
     private static final MemberName OLD = new MemberName("old");
-    private static final PoolerTarget FIRST = new PoolerTarget(OLD, "postgres://old/postgres", null);
+    private static final PoolerTarget FIRST =
+            new PoolerTarget(OLD, "postgres://old/postgres", null);
     private static final WantedPoolerState.RequestedPause HOLD =
-            new WantedPoolerState.RequestedPause(OLD, Deadline.after(new SystemTime(), Duration.ZERO));
+            new WantedPoolerState.RequestedPause(
+                    OLD, Deadline.after(new SystemTime(), Duration.ZERO));
 
     @ParameterizedTest
     @CsvSource({

@@ -23,7 +23,8 @@ public record Activity(String title, String message) {
     private static final String FAILING_OVER = "failing over";
     private static final String WAIT = " No action is needed.";
 
-    /// Returns the current activity; null if a leader is running or may be running, or if the cluster will not get one without help.
+    /// Returns the current activity; null if a leader is running or may be running, or if the
+    /// cluster will not get one without help.
     static @Nullable Activity of(HealthFacts facts, FailoverOutlook failover) {
         ClusterView view = facts.view();
         if (facts.servingLeader() == null && !facts.dcsReachable() && awaitsDcs(facts)) {
@@ -33,7 +34,8 @@ public record Activity(String title, String message) {
                 || facts.isLeaderUnknown()
                 || !facts.dcsReachable()
                 || facts.members().stream()
-                        .anyMatch(m -> facts.hasAlarm(m, AlarmCode.NO_LEADER, AlarmCode.LONG_WAIT))) {
+                        .anyMatch(
+                                m -> facts.hasAlarm(m, AlarmCode.NO_LEADER, AlarmCode.LONG_WAIT))) {
             return null;
         }
         MemberStatus holder = view.leaderMember();
@@ -56,7 +58,8 @@ public record Activity(String title, String message) {
         if (!failover.isPossible() || (view.leaderName() != null && !isLeaseExpiring(facts))) {
             return null;
         }
-        // Ignore a requested switchover while the failed leader still holds the key, because that leader cannot hand over.
+        // Ignore a requested switchover while the failed leader still holds the key, because that
+        // leader cannot hand over.
         Activity requested = requested(view);
         if (requested != null && (view.isLeaderless() || requested.title.equals(FAILING_OVER))) {
             return requested;
@@ -74,7 +77,8 @@ public record Activity(String title, String message) {
                         + (failover.shortcomings().isEmpty() ? closingSentence(facts) : ""));
     }
 
-    /// Whether the leader lease is overdue and can still be expected to expire. A DCS may keep a key for twice its TTL; a key that is older will not expire by itself.
+    /// Whether the leader lease is overdue and can still be expected to expire. A DCS may keep a
+    /// key for twice its TTL; a key that is older will not expire by itself.
     private static boolean isLeaseExpiring(HealthFacts facts) {
         Duration age = facts.leaseAge();
         return age != null
@@ -82,7 +86,8 @@ public record Activity(String title, String message) {
                 && age.compareTo(facts.settings().timings().ttl().multipliedBy(2)) <= 0;
     }
 
-    /// Whether the members of a new cluster are waiting for the DCS to start. They report that as a note, and have no other alarms.
+    /// Whether the members of a new cluster are waiting for the DCS to start. They report that as a
+    /// note, and have no other alarms.
     private static boolean awaitsDcs(HealthFacts facts) {
         List<Alarm> alarms =
                 facts.members().stream().flatMap(m -> facts.alarms(m).stream()).toList();
@@ -94,7 +99,8 @@ public record Activity(String title, String message) {
                                         || a.is(AlarmCode.DCS_NO_MAJORITY));
     }
 
-    /// Returns the activity when the holder of the leader key responds, but is not yet or no longer running as the leader.
+    /// Returns the activity when the holder of the leader key responds, but is not yet or no longer
+    /// running as the leader.
     private static @Nullable Activity ofLeader(
             HealthFacts facts, MemberName holder, MemberReport report) {
         ClusterView view = facts.view();
@@ -110,7 +116,8 @@ public record Activity(String title, String message) {
                                 .formatted(holder, report.state(), WAIT))
                 : new Activity(
                         FAILING_OVER,
-                        "%s is taking over from %s.%s".formatted(holder, former, closingSentence(facts)));
+                        "%s is taking over from %s.%s"
+                                .formatted(holder, former, closingSentence(facts)));
     }
 
     private static @Nullable Activity requested(ClusterView view) {

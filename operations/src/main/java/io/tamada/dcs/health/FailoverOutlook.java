@@ -35,13 +35,17 @@ import org.jspecify.annotations.Nullable;
 /// What would happen if the leader failed now, provided that an external DCS outlives it.
 ///
 /// @param candidates the members that could be promoted, best first; empty if a failover would fail
-/// @param mayLoseCommits whether the new leader could lack commits that clients saw acknowledged; also if that is unknown
+/// @param mayLoseCommits whether the new leader could lack commits that clients saw acknowledged;
+///   also if that is unknown
 /// @param obstacle why a failover would fail; empty if it would succeed
 /// @param objections for each member other than the leader, why it could not be promoted
-/// @param slotsAhead the logical slots whose consumers could be ahead of the new leader, and would then skip its first changes without an error; also if that is unknown
+/// @param slotsAhead the logical slots whose consumers could be ahead of the new leader, and would
+///   then skip its first changes without an error; also if that is unknown
 /// @param slotsMissing the permanent logical slots of which a candidate has no verified copy
-/// @param doubt why it is unknown whether the new leader would have all commits, or whether the obstacle is real; empty if it is known
-/// @param shortcomings why a candidate could not serve the applications as the leader does; empty if all could
+/// @param doubt why it is unknown whether the new leader would have all commits, or whether the
+///   obstacle is real; empty if it is known
+/// @param shortcomings why a candidate could not serve the applications as the leader does; empty
+///   if all could
 public record FailoverOutlook(
         List<String> candidates,
         boolean mayLoseCommits,
@@ -79,7 +83,8 @@ public record FailoverOutlook(
         return obstacle.equals(NOT_REHEARSED);
     }
 
-    /// False if the outlook is unknown, because this client does not trust a standby's certificate and could not query it.
+    /// False if the outlook is unknown, because this client does not trust a standby's certificate
+    /// and could not query it.
     public boolean isChecked() {
         return !obstacle.equals(NOT_CHECKED);
     }
@@ -152,7 +157,8 @@ public record FailoverOutlook(
         if (obstacle.isEmpty()) {
             obstacle = rehearsalObstacle(facts, rules, eligible);
         }
-        if (!obstacle.isEmpty() && survivors(facts).stream().anyMatch(facts::hasUntrustedCertificate)) {
+        if (!obstacle.isEmpty()
+                && survivors(facts).stream().anyMatch(facts::hasUntrustedCertificate)) {
             obstacle =
                     obstacleWithoutReports(
                             facts,
@@ -192,7 +198,8 @@ public record FailoverOutlook(
                 Shortcomings.of(facts, eligible));
     }
 
-    /// Returns an obstacle that does not depend on the reports of the standbys with untrusted certificates, or else `otherwise`.
+    /// Returns an obstacle that does not depend on the reports of the standbys with untrusted
+    /// certificates, or else `otherwise`.
     private static String obstacleWithoutReports(HealthFacts facts, String otherwise) {
         String obstacle = pauseOrDcsObstacle(facts);
         if (!obstacle.isEmpty()) {
@@ -212,30 +219,43 @@ public record FailoverOutlook(
         return facts.dcsReachable() && facts.inFailsafe().isEmpty() ? "" : "the DCS is unreachable";
     }
 
-    /// Simulates the election. Returns its first ballot if that has a winner, and otherwise the ballot that would follow one TTL later.
+    /// Simulates the election. Returns its first ballot if that has a winner, and otherwise the
+    /// ballot that would follow one TTL later.
     private static Ballot ballot(
             HealthFacts facts, Eligibility rules, Function<MemberName, PeerAnswer> answers) {
         MemberName leader = facts.view().leaderName();
         Ballot first =
-                Ballot.election(rules, survivors(facts), answers, new ElectionConditions(false, leader, null));
+                Ballot.election(
+                        rules,
+                        survivors(facts),
+                        answers,
+                        new ElectionConditions(false, leader, null));
         return first.result() instanceof Ballot.Winners
                 ? first
-                : Ballot.election(rules, survivors(facts), answers, new ElectionConditions(true, leader, null));
+                : Ballot.election(
+                        rules,
+                        survivors(facts),
+                        answers,
+                        new ElectionConditions(true, leader, null));
     }
 
-    /// Returns why a member could not be promoted. This includes that it receives no WAL from a running leader, because it will then soon be too far behind.
+    /// Returns why a member could not be promoted. This includes that it receives no WAL from a
+    /// running leader, because it will then soon be too far behind.
     private static List<Objection> objections(
             HealthFacts facts, Eligibility rules, Ballot ballot, MemberName name) {
         Objection starved =
                 facts.servingLeader() == null
                         ? null
-                        : rules.firstObjection(name, facts.report(name).answer(), Set.of(Reason.NO_WAL));
+                        : rules.firstObjection(
+                                name, facts.report(name).answer(), Set.of(Reason.NO_WAL));
         return Stream.concat(ballot.objections(name).stream(), Stream.ofNullable(starved))
                 .sorted(Comparator.comparing(Objection::reason))
                 .toList();
     }
 
-    /// Returns an obstacle if the winner is on a timeline that the DCS does not know; otherwise empty. Such a winner first checks that no other timeline has commits. The result depends on what its agent remembers, and cannot be predicted here.
+    /// Returns an obstacle if the winner is on a timeline that the DCS does not know; otherwise
+    /// empty. Such a winner first checks that no other timeline has commits. The result depends on
+    /// what its agent remembers, and cannot be predicted here.
     private static String unknownTimelineObstacle(HealthFacts facts, MemberName winner) {
         int timeline =
                 facts.report(winner).answer() instanceof Answered a ? a.lineage().timeline() : 0;
@@ -286,9 +306,11 @@ public record FailoverOutlook(
                 : "fewer than a majority of the failsafe members would remain";
     }
 
-    /// Removes the candidates that could not win, because too many of their trial requests to other members fail.
+    /// Removes the candidates that could not win, because too many of their trial requests to other
+    /// members fail.
     ///
-    /// @return why the trial requests and logins show that a failover would or may fail; empty if they do not
+    /// @return why the trial requests and logins show that a failover would or may fail; empty if
+    ///   they do not
     private static String rehearsalObstacle(
             HealthFacts facts, Eligibility rules, List<MemberName> eligible) {
         RehearsedRoutes routes = new RehearsedRoutes(facts);
@@ -336,11 +358,13 @@ public record FailoverOutlook(
     private static List<MemberName> survivors(HealthFacts facts) {
         return facts.view().members().keySet().stream()
                 .filter(name ->
-                        !facts.view().leader().isHeldBy(name) && !name.equals(facts.servingLeader()))
+                        !facts.view().leader().isHeldBy(name)
+                                && !name.equals(facts.servingLeader()))
                 .toList();
     }
 
-    /// Whether a candidate would get the votes of a majority of the failsafe list, if it needs them.
+    /// Whether a candidate would get the votes of a majority of the failsafe list, if it needs
+    /// them.
     ///
     /// @param reaches whether a candidate's request would reach a member
     private static boolean hasFailsafeVotes(HealthFacts facts, Predicate<MemberName> reaches) {

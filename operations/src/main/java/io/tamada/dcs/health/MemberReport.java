@@ -100,7 +100,9 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                 timeline > 0 && timeline <= Integer.MAX_VALUE ? Timeline.of((int) timeline) : null,
                 tags(),
                 flag("watchdog_failed"),
-                tamadaSection().get("lease_generation") instanceof String generation ? generation : null,
+                tamadaSection().get("lease_generation") instanceof String generation
+                        ? generation
+                        : null,
                 tamadaSection().containsKey(REPLAYING),
                 extras().lineage(),
                 obstacles());
@@ -127,7 +129,8 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
         return document.get("replication_state") instanceof String text ? text : null;
     }
 
-    /// Whether the other member is a stalled standby of this one: it is connected and behind, but acknowledges no WAL.
+    /// Whether the other member is a stalled standby of this one: it is connected and behind, but
+    /// acknowledges no WAL.
     public boolean seesStalled(MemberName other) {
         return observed().stalledStandbys().contains(other.value());
     }
@@ -197,7 +200,8 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     public boolean hasStartedWithin(Duration time) {
         long now = number(document.get("dcs_last_seen"));
         Instant promoted = Timestamps.parse(String.valueOf(term().get(OwnTerm.SINCE))).orElse(null);
-        // `dcs_last_seen` serves as the member's clock, and does not advance while the member cannot read the DCS.
+        // `dcs_last_seen` serves as the member's clock, and does not advance while the member
+        // cannot read the DCS.
         return now > 0
                 && reachesDcs()
                 && Stream.of(postmasterStart(), promoted)

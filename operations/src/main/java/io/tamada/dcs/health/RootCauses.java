@@ -11,12 +11,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the root cause of a reason for an unhealthy cluster. It uses only alarm codes and member names.
+/// Finds the root cause of a reason for an unhealthy cluster. It uses only alarm codes and member
+/// names.
 final class RootCauses {
     private static final List<AlarmCode> LOST =
             List.of(HealthReasons.MISSING, HealthReasons.UNREACHABLE, HealthReasons.AWAY);
 
-    /// The conditions that impair one member. Each explains the symptoms that come later in this list.
+    /// The conditions that impair one member. Each explains the symptoms that come later in this
+    /// list.
     private static final List<AlarmCode> MEMBER_FAULTS =
             List.of(
                     HealthReasons.UNREACHABLE,
@@ -99,7 +101,8 @@ final class RootCauses {
 
     /// Returns the reason at the start of the chain, which may be the given one.
     Reason root(Reason reason) {
-        // A note, such as a drain, explains what other members observe, but not an alarm that a member has raised itself.
+        // A note, such as a drain, explains what other members observe, but not an alarm that a
+        // member has raised itself.
         return directCause(reason)
                 .filter(cause -> !cause.equals(reason) && !(cause.isNote() && reason.raised()))
                 .map(this::root)
@@ -122,11 +125,14 @@ final class RootCauses {
         if (isOneOf(reason, COMMIT_SYMPTOMS) && hasLostAndBrokenStandby()) {
             // Either standby could confirm the commits, so neither is the cause.
             return first(
-                    Stream.of(DCS_FAULTS, CONNECTION_FAULTS, COMMIT_SYMPTOMS).flatMap(List::stream).toList(),
+                    Stream.of(DCS_FAULTS, CONNECTION_FAULTS, COMMIT_SYMPTOMS)
+                            .flatMap(List::stream)
+                            .toList(),
                     _ -> true);
         }
         if (isOneOf(reason, CLUSTER_SYMPTOMS)) {
-            // A note, such as a drain, can explain a lack of redundancy, but not that writes have stopped.
+            // A note, such as a drain, can explain a lack of redundancy, but not that writes have
+            // stopped.
             boolean excusable =
                     reason.isNote() || (!reason.raised() && isOneOf(reason, REDUNDANCY_SYMPTOMS));
             return first(CAUSES_OF_CLUSTER_SYMPTOMS, cause -> excusable || !cause.isNote())
@@ -139,7 +145,8 @@ final class RootCauses {
         if (!isOneOf(reason, SYMPTOMS)) {
             return Optional.empty();
         }
-        Optional<Reason> own = first(MEMBER_FAULTS, sameMember).filter(cause -> !cause.equals(reason));
+        Optional<Reason> own =
+                first(MEMBER_FAULTS, sameMember).filter(cause -> !cause.equals(reason));
         return own.isEmpty() && isOneOf(reason, NO_STREAM) ? causeAtLeader() : own;
     }
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The failover that promoted the current leader.
 ///
-/// @param formerSeen when the former leader was last seen to renew its lease; null unless that lease ran out
+/// @param formerSeen when the former leader was last seen to renew its lease; null unless that
+///   lease ran out
 /// @param outage for how long writes were stopped; null if that is unknown, or if they still are
 /// @param commits a clause that says whether commits were lost
 public record Takeover(
@@ -62,7 +63,8 @@ public record Takeover(
                 leader.value(), former, at, seen, outage, commits(facts, leader, former));
     }
 
-    /// Says whether commits were lost. A loss that a member has detected takes precedence over the conclusion of the election.
+    /// Says whether commits were lost. A loss that a member has detected takes precedence over the
+    /// conclusion of the election.
     private static String commits(HealthFacts facts, MemberName leader, String former) {
         for (MemberStatus member : facts.members()) {
             for (Alarm alarm : facts.alarms(member)) {

@@ -21,7 +21,8 @@ public final class ConfigMerge {
 
     /// Applies the difference between `before` and `after` to `current`.
     ///
-    /// @param conflicts receives the settings that this edit and a concurrent one have changed in different ways. They keep their current value.
+    /// @param conflicts receives the settings that this edit and a concurrent one have changed in
+    ///   different ways. They keep their current value.
     public static ConfigDocument of(
             ConfigDocument before,
             ConfigDocument after,

@@ -19,9 +19,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What an edit of the dynamic configuration would do. The client, `tamadactl`, the REST API and the console present this plan.
+/// What an edit of the dynamic configuration would do. The client, `tamadactl`, the REST API and
+/// the console present this plan.
 ///
-/// An error that the stored configuration already has does not block an edit. If the edit changes nothing, the plan checks the stored configuration.
+/// An error that the stored configuration already has does not block an edit. If the edit changes
+/// nothing, the plan checks the stored configuration.
 public final class ConfigPlan {
 
     private static final String CREDENTIALS =
@@ -53,7 +55,8 @@ public final class ConfigPlan {
     private final Map<String, PendingRestart> restarts = new TreeMap<>();
     private Plan.@Nullable Refused refusal;
 
-    /// @param problems the mistakes that the catalog of settings finds in `after` and not in `before`
+    /// @param problems the mistakes that the catalog of settings finds in `after` and not in
+    ///   `before`
     /// @param notes the catalog's other remarks that are new in `after`
     /// @param trials empty if no member was asked
     public ConfigPlan(
@@ -103,7 +106,8 @@ public final class ConfigPlan {
                 .toList();
     }
 
-    /// Whether a configuration has this error. The fallback value in the message is ignored, because it depends on the `profile`.
+    /// Whether a configuration has this error. The fallback value in the message is ignored,
+    /// because it depends on the `profile`.
     private static boolean hasMistake(ConfigDocument config, String mistake) {
         String bare = ConfigRefusalText.of(List.of(mistake));
         return ClusterSettings.mistakes(config).stream()
@@ -136,7 +140,8 @@ public final class ConfigPlan {
         judgeDrains();
     }
 
-    /// Asks for confirmation if the edit starts or ends a drain. Replacing the whole configuration, or undoing an edit, can do that without the user noticing.
+    /// Asks for confirmation if the edit starts or ends a drain. Replacing the whole configuration,
+    /// or undoing an edit, can do that without the user noticing.
     private void judgeDrains() {
         for (MemberName member : MemberTags.drained(before)) {
             if (!MemberTags.isDrained(after, member)) {
@@ -156,7 +161,8 @@ public final class ConfigPlan {
         }
     }
 
-    /// Adds the results of the members' trials. A member that is down does not block an edit. A member that denies access does, unless another member has tried the configuration.
+    /// Adds the results of the members' trials. A member that is down does not block an edit. A
+    /// member that denies access does, unless another member has tried the configuration.
     private void judgeTrials(List<TrialResult> trials) {
         boolean lacksTrial =
                 (needsTrial(before, after) || !changes())
@@ -224,12 +230,14 @@ public final class ConfigPlan {
         return after;
     }
 
-    /// Returns why the edit cannot be stored, whatever the user confirms; null if it can. The reason is also among the remarks, as a problem.
+    /// Returns why the edit cannot be stored, whatever the user confirms; null if it can. The
+    /// reason is also among the remarks, as a problem.
     public Plan.@Nullable Refused refusal() {
         return refusal;
     }
 
-    /// Returns each remark with the members that it concerns. The list is empty for a remark about the document itself.
+    /// Returns each remark with the members that it concerns. The list is empty for a remark about
+    /// the document itself.
     public Map<Remark, List<String>> remarks() {
         return remarks;
     }

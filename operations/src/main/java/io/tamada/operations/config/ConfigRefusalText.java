@@ -13,7 +13,8 @@ public final class ConfigRefusalText {
 
     private ConfigRefusalText() {}
 
-    /// Joins the problems into one message. Phrases such as "the default is used" are removed, because a refused change is not stored and the current values stay.
+    /// Joins the problems into one message. Phrases such as "the default is used" are removed,
+    /// because a refused change is not stored and the current values stay.
     public static String of(List<String> problems) {
         return problems.stream()
                 .map(problem -> FALLBACK.matcher(problem).replaceAll(""))

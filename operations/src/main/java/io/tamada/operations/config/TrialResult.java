@@ -39,7 +39,8 @@ public record TrialResult(MemberStatus member, int status, Map<?, ?> answer, Str
         return !answer.isEmpty();
     }
 
-    /// Whether a Tamada member denied access. A denial by Patroni is ignored, because Patroni cannot try a configuration with any credentials.
+    /// Whether a Tamada member denied access. A denial by Patroni is ignored, because Patroni
+    /// cannot try a configuration with any credentials.
     boolean wasDenied() {
         return ErrorCode.ofStatus(status) == ErrorCode.ACCESS_DENIED && member.software() != null;
     }

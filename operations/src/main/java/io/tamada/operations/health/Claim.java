@@ -19,7 +19,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A guarantee that a cluster may give, such as "commits survive a failover", with the observation that supports or refutes it.
+/// A guarantee that a cluster may give, such as "commits survive a failover", with the observation
+/// that supports or refutes it.
 ///
 /// @param id the name that programs read
 /// @param holds null if it is unknown, because nothing was observed
@@ -87,7 +88,8 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
         return Stream.concat(reported.stream(), unlistedSlots(facts).stream()).distinct().toList();
     }
 
-    /// Returns the permanent logical slots that the `status` key does not list yet. The next primary would create them again.
+    /// Returns the permanent logical slots that the `status` key does not list yet. The next
+    /// primary would create them again.
     private static List<String> unlistedSlots(HealthFacts facts) {
         return SlotNames.logical(facts.settings()).stream()
                 .filter(name -> !facts.view().status().slots().containsKey(name))
@@ -116,7 +118,8 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                                 .formatted(ahead));
     }
 
-    /// Checks that commits survive the loss of the leader's site. A standby without a site is assumed to be in that site.
+    /// Checks that commits survive the loss of the leader's site. A standby without a site is
+    /// assumed to be in that site.
     private static Claim commitsSurviveSite(HealthFacts facts, String site) {
         String id = "commits_survive_site_loss";
         Claim failover = commitsSurvive(facts);
@@ -176,7 +179,9 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
             }
         }
         MemberReport leader = leader(facts);
-        // A leader publishes the acknowledged position only while all its commits wait for standbys. While a timeline is reserved, a promotion is unfinished, and the position is still that of the previous leader.
+        // A leader publishes the acknowledged position only while all its commits wait for
+        // standbys. While a timeline is reserved, a promotion is unfinished, and the position is
+        // still that of the previous leader.
         if (leader.problem() != null
                 && facts.view().status().acknowledged() != null
                 && facts.view().status().reservation() == null) {
@@ -214,7 +219,8 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
             case StoreServers.Listing.Unknown(String problem) ->
                     new Claim(id, null, "the voters of the DCS could not be listed: " + problem);
             case StoreServers.Listing.Seen(var all) -> {
-                // Assume that the leader runs a voter, unless it reports otherwise. If the leader is unreachable, its voter is already counted as lost.
+                // Assume that the leader runs a voter, unless it reports otherwise. If the leader
+                // is unreachable, its voter is already counted as lost.
                 MemberReport leader = leader(facts);
                 boolean votes =
                         leader.problem() == null
@@ -231,7 +237,8 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
         };
     }
 
-    /// Checks that writes continue after the loss of the leader's host. A failover must succeed, and in strict mode the new primary also needs a synchronous standby.
+    /// Checks that writes continue after the loss of the leader's host. A failover must succeed,
+    /// and in strict mode the new primary also needs a synchronous standby.
     private static Claim writesSurvive(HealthFacts facts, ClusterHealth health) {
         String id = "writes_survive_host_loss";
         if (!health.failover().isPossible() || !health.failover().shortcomings().isEmpty()) {
@@ -277,7 +284,8 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                                         .toSeconds()));
     }
 
-    /// Describes how a replay delay would hold up commits after a failover. A standby connects to a new primary only when it has replayed all its WAL.
+    /// Describes how a replay delay would hold up commits after a failover. A standby connects to a
+    /// new primary only when it has replayed all its WAL.
     ///
     /// @return null if every candidate would have a standby that replays at once, or none at all
     private static @Nullable String delayAfterFailover(
@@ -300,7 +308,8 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
         return name == null ? MemberReport.unreachable("there is no leader") : facts.report(name);
     }
 
-    /// Returns a claim that holds if every member has run a periodic check, and none has raised its alarms.
+    /// Returns a claim that holds if every member has run a periodic check, and none has raised its
+    /// alarms.
     ///
     /// @param alarms the codes that refute the claim; the first is also the name of its check
     private static Claim fromPeriodicCheck(

@@ -21,7 +21,8 @@ public interface ClusterCheck {
                 new RiskCheck());
     }
 
-    /// Runs the check. The subject of each finding is a member's name, or empty for the whole cluster.
+    /// Runs the check. The subject of each finding is a member's name, or empty for the whole
+    /// cluster.
     List<Finding> run(ClusterFacts cluster);
 
     /// Whether a cluster with such a finding is not healthy. Only `doctor` runs the other checks.

@@ -37,7 +37,8 @@ public final class FailoverTime {
                 .filter(replay -> replay.seconds() > facts.settings().timings().ttl().toSeconds());
     }
 
-    /// Returns the longest replay that any candidate would cause. An election ignores the replay backlog, so any candidate may win.
+    /// Returns the longest replay that any candidate would cause. An election ignores the replay
+    /// backlog, so any candidate may win.
     private static Optional<Replay> slowest(
             HealthFacts facts, FailoverOutlook outlook, ToLongFunction<Backlog> seconds) {
         return outlook.candidates().stream()
@@ -49,7 +50,8 @@ public final class FailoverTime {
                 .max(BY_TIME);
     }
 
-    /// Returns the replay that the winner's first commit waits for: that of the first other standby to connect.
+    /// Returns the replay that the winner's first commit waits for: that of the first other standby
+    /// to connect.
     private static Optional<Replay> ofStandby(
             HealthFacts facts, MemberName winner, ToLongFunction<Backlog> seconds) {
         ReplicationMode mode = facts.settings().replication();

@@ -45,10 +45,12 @@ public record HealthFacts(
     /// The path at which a standby probes its server before it responds.
     public static final String FRESH_STATUS_PATH = "patroni";
 
-    /// The prefix of the problem text for a member whose certificate this client has rejected. Such a member may well be healthy.
+    /// The prefix of the problem text for a member whose certificate this client has rejected. Such
+    /// a member may well be healthy.
     public static final String UNTRUSTED_PREFIX = "this client does not trust the certificate of ";
 
-    /// With these alarms, the agent cannot query PostgreSQL, but PostgreSQL still serves its clients.
+    /// With these alarms, the agent cannot query PostgreSQL, but PostgreSQL still serves its
+    /// clients.
     private static final List<AlarmCode> ONLY_THE_AGENT_IS_LOCKED_OUT =
             List.of(
                     AlarmCode.LOGIN_REFUSED,
@@ -74,7 +76,8 @@ public record HealthFacts(
             BiFunction<List<MemberStatus>, String, List<MemberReport>> ask) {
         List<MemberStatus> members = new ArrayList<>(view.members().values());
         if (view.isLeaderless()) {
-            // A primary that keeps running in failsafe mode has no member key, so query the members of the failsafe list too.
+            // A primary that keeps running in failsafe mode has no member key, so query the members
+            // of the failsafe list too.
             view.failsafe()
                     .value()
                     .members()
@@ -104,7 +107,8 @@ public record HealthFacts(
                 reports.put(behind.get(i).name(), fresh.get(i));
             }
         }
-        // The DCS is considered unreachable if none of the responding members reaches it, even if this client does.
+        // The DCS is considered unreachable if none of the responding members reaches it, even if
+        // this client does.
         List<MemberReport> responding =
                 reports.values().stream().filter(report -> report.problem() == null).toList();
         boolean usable =
@@ -112,7 +116,8 @@ public record HealthFacts(
         return new HealthFacts(cluster, view, settings, dcsReachable && usable, reports);
     }
 
-    /// Returns an objection if a member lags too far behind the leader; otherwise null. All WAL counts, whether or not it contains commits.
+    /// Returns an objection if a member lags too far behind the leader; otherwise null. All WAL
+    /// counts, whether or not it contains commits.
     static @Nullable Objection lag(
             ClusterView view, ClusterSettings settings, MemberName name, PeerAnswer answer) {
         return Eligibility.of(view, settings)
@@ -143,7 +148,8 @@ public record HealthFacts(
         return view.members().values().stream().map(this::current).toList();
     }
 
-    /// Updates a member key from the current reports. If the member's agent is down, or is Patroni before 3.1, the replication state is taken from the member that sends it WAL.
+    /// Updates a member key from the current reports. If the member's agent is down, or is Patroni
+    /// before 3.1, the replication state is taken from the member that sends it WAL.
     private MemberStatus current(MemberStatus member) {
         if (hasUntrustedCertificate(member.name())) {
             return member;
@@ -208,10 +214,14 @@ public record HealthFacts(
                 .toList();
     }
 
-    /// Whether the DCS shows a member with an untrusted certificate as the running leader. This client cannot query such a member.
+    /// Whether the DCS shows a member with an untrusted certificate as the running leader. This
+    /// client cannot query such a member.
     private boolean leadsUnchecked(MemberName name) {
         MemberStatus key = view.member(name);
-        return hasUntrustedCertificate(name) && view.leader().isHeldBy(name) && key != null && key.isRunning();
+        return hasUntrustedCertificate(name)
+                && view.leader().isHeldBy(name)
+                && key != null
+                && key.isRunning();
     }
 
     private static boolean leads(MemberReport report) {
@@ -244,7 +254,8 @@ public record HealthFacts(
                 .toList();
     }
 
-    /// Returns the members that have left the DCS, and still have slots or are drained. The DCS has only the slot names, so a slot name is returned if no member remembers the real name.
+    /// Returns the members that have left the DCS, and still have slots or are drained. The DCS has
+    /// only the slot names, so a slot name is returned if no member remembers the real name.
     public List<String> missing() {
         Map<String, String> bySlot = new TreeMap<>();
         view.status().retainSlots().forEach(slot -> bySlot.put(slot, slot));

@@ -17,7 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Checks that every member responds and runs PostgreSQL, and that every voter of the embedded DCS is reachable.
+/// Checks that every member responds and runs PostgreSQL, and that every voter of the embedded DCS
+/// is reachable.
 final class MembersCheck implements ClusterCheck {
 
     /// The notes that mean that a member is not ready yet. They keep the cluster from being
@@ -89,7 +90,8 @@ final class MembersCheck implements ClusterCheck {
         return alarm.isNote() && PENDING.contains(alarm.code());
     }
 
-    /// Whether a member is drained and is not the leader. A drained member can hold the leader key after a manual failover, and is then checked like any other.
+    /// Whether a member is drained and is not the leader. A drained member can hold the leader key
+    /// after a manual failover, and is then checked like any other.
     private static boolean isDrained(HealthFacts facts, String member) {
         return MemberTags.drained(facts.settings().document()).stream()
                 .anyMatch(name ->
@@ -105,7 +107,8 @@ final class MembersCheck implements ClusterCheck {
                 .about(member);
     }
 
-    /// Returns the note of the standby that a major upgrade keeps stopped on purpose. Once the member raises the note to an alarm, that alarm is reported instead.
+    /// Returns the note of the standby that a major upgrade keeps stopped on purpose. Once the
+    /// member raises the note to an alarm, that alarm is reported instead.
     private static List<Finding> heldBack(HealthFacts facts, MemberStatus member) {
         return facts.alarms(member).stream()
                 .filter(alarm -> alarm.is(UpgradeRecord.UNFINISHED) && alarm.isNote())
@@ -151,7 +154,8 @@ final class MembersCheck implements ClusterCheck {
                                 Values.shellWord(facts.cluster())));
     }
 
-    /// Returns the finding for a member whose PostgreSQL is not running. While the cluster is paused, the agent does not start it, so the remedy differs.
+    /// Returns the finding for a member whose PostgreSQL is not running. While the cluster is
+    /// paused, the agent does not start it, so the remedy differs.
     private static Finding down(ClusterFacts cluster, MemberName name, MemberReport report) {
         String message = "PostgreSQL is in state '" + report.state() + "'";
         if (!cluster.facts().settings().paused()

@@ -15,7 +15,9 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates the rehearsals that the members report: their trial requests and logins to each other. A failure is reported only if its target is running; otherwise the target's own failure is the finding.
+/// Evaluates the rehearsals that the members report: their trial requests and logins to each other.
+/// A failure is reported only if its target is running; otherwise the target's own failure is the
+/// finding.
 public final class RehearsedRoutes {
     public static final AlarmCode REQUEST_FAILS =
             AlarmCode.critical("peer_request_failed", "A rehearsal has failed");
@@ -139,7 +141,8 @@ public final class RehearsedRoutes {
         return List.copyOf(found.values());
     }
 
-    /// Returns the end of a failed route that is more likely misconfigured. That is the member with more failures, because one mistake breaks all routes of a member.
+    /// Returns the end of a failed route that is more likely misconfigured. That is the member with
+    /// more failures, because one mistake breaks all routes of a member.
     private MemberName culprit(Entry entry) {
         long order = failuresOf(entry.from(), entry.code()) - failuresOf(entry.to(), entry.code());
         if (order == 0 && fails(entry.to(), entry.from(), entry.route())) {

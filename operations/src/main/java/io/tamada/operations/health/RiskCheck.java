@@ -68,7 +68,8 @@ final class RiskCheck implements ClusterCheck {
         found.addAll(differences(facts, "the agents", MemberReport::agent));
         found.addAll(differences(facts, "the PostgreSQL servers", MemberReport::serverRelease));
         // A Patroni leader raises no alarm for a slot that retains WAL.
-        if (facts.members().stream().noneMatch(m -> facts.hasAlarm(m, AlarmCode.SLOT_RETAINS_WAL))) {
+        if (facts.members().stream()
+                .noneMatch(m -> facts.hasAlarm(m, AlarmCode.SLOT_RETAINS_WAL))) {
             ClusterStatus status = facts.view().status();
             status.slotPositions()
                     .forEach((name, at) -> {

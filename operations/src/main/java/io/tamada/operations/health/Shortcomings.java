@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds why a candidate that would win the election could not serve the applications as the leader does. A defect that the leader also has is ignored, because a failover would not cause it.
+/// Finds why a candidate that would win the election could not serve the applications as the leader
+/// does. A defect that the leader also has is ignored, because a failover would not cause it.
 public final class Shortcomings {
     private Shortcomings() {}
 
@@ -33,7 +34,8 @@ public final class Shortcomings {
                 && Boolean.FALSE.equals(own.observed().acceptsWrites())) {
             return "would refuse writes";
         }
-        return hasAlarmUnlikeLeader(own, leader, AlarmCode.COLLATION_DIFFERS) || hasOtherLibc(own, leader)
+        return hasAlarmUnlikeLeader(own, leader, AlarmCode.COLLATION_DIFFERS)
+                        || hasOtherLibc(own, leader)
                 ? "may sort text differently than the indexes do"
                 : null;
     }
@@ -44,8 +46,10 @@ public final class Shortcomings {
         return version != null && leaders != null && !version.equals(leaders);
     }
 
-    /// Whether the candidate has an alarm that the leader lacks. The messages are compared, because they name the locale and its version.
-    private static boolean hasAlarmUnlikeLeader(MemberReport own, MemberReport leader, AlarmCode code) {
+    /// Whether the candidate has an alarm that the leader lacks. The messages are compared, because
+    /// they name the locale and its version.
+    private static boolean hasAlarmUnlikeLeader(
+            MemberReport own, MemberReport leader, AlarmCode code) {
         List<String> shared = leader.alarms().stream().map(Alarm::message).toList();
         return own.alarms().stream()
                 .anyMatch(alarm -> alarm.is(code) && !shared.contains(alarm.message()));

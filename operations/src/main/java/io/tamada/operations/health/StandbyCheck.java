@@ -49,7 +49,8 @@ final class StandbyCheck implements ClusterCheck {
                 continue;
             }
             Objection obstacle =
-                    facts.eligibility().firstObjection(name, answer, Set.of(Objection.Reason.OBSTACLE));
+                    facts.eligibility()
+                            .firstObjection(name, answer, Set.of(Objection.Reason.OBSTACLE));
             if (obstacle != null) {
                 boolean temporary =
                         report.hasStartedWithin(ClusterFacts.SETTLING) && !facts.isStuck(member);
@@ -89,7 +90,8 @@ final class StandbyCheck implements ClusterCheck {
         // If the member has raised its own alarm, that already gives the cause.
         if (!Eligibility.receivesWal(member)
                 && !facts.hasAlarm(member, AlarmCode.STANDBY_WITHOUT_WAL)) {
-            found.add(cluster.journalFinding(name, HealthReasons.NOT_REPLICATING, "no WAL arrives"));
+            found.add(
+                    cluster.journalFinding(name, HealthReasons.NOT_REPLICATING, "no WAL arrives"));
         }
         Timeline wanted = facts.report(leader).answer() instanceof Answered a ? a.timeline() : null;
         if (wanted != null && answer.timeline() != null && !wanted.equals(answer.timeline())) {
@@ -122,7 +124,8 @@ final class StandbyCheck implements ClusterCheck {
                                 "compare " + duty.settings() + " on both, also in included files"));
             }
         }
-        // Members report this version only if PostgreSQL has recorded none. Otherwise each member compares its own with the recorded one.
+        // Members report this version only if PostgreSQL has recorded none. Otherwise each member
+        // compares its own with the recorded one.
         if (Shortcomings.hasOtherLibc(own, leaders)) {
             found.add(
                     AlarmCode.COLLATION_DIFFERS.finding(

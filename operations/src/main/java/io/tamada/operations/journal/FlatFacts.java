@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Converts the [PostgresFacts] of an observation to and from JSON. The journal stores the facts as fields of the observation itself. The field names are those of the builder's methods, so a new fact needs no code here.
+/// Converts the [PostgresFacts] of an observation to and from JSON. The journal stores the facts as
+/// fields of the observation itself. The field names are those of the builder's methods, so a new
+/// fact needs no code here.
 final class FlatFacts {
 
     private static final String COMPONENT = "facts";
@@ -70,7 +72,8 @@ final class FlatFacts {
         return flat;
     }
 
-    /// Reverses [#flattened]. The nested object has all fields of the observation, and [#read] ignores those that are not facts.
+    /// Reverses [#flattened]. The nested object has all fields of the observation, and [#read]
+    /// ignores those that are not facts.
     static Object nested(Object observation) {
         if (!(observation instanceof Map<?, ?> flat)) {
             return observation;

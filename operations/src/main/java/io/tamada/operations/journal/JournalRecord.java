@@ -55,7 +55,8 @@ public record JournalRecord(
                     Rule.ASK_CONSENT,
                     Rule.ASK_VOTES);
 
-    /// Release 0.6.0 wrote no codes. These two texts in its `because` lines identify the cause of an election.
+    /// Release 0.6.0 wrote no codes. These two texts in its `because` lines identify the cause of
+    /// an election.
     private static final String STORED_SHUTDOWN = " was the leader and has shut down";
 
     private static final String STORED_SWITCHOVER = "a switchover was requested";
@@ -98,7 +99,8 @@ public record JournalRecord(
         return isAnyOf(ROUTINE);
     }
 
-    /// Whether the entry records a destructive action on the server, such as a drop, a kill or a deletion, instead of a decision.
+    /// Whether the entry records a destructive action on the server, such as a drop, a kill or a
+    /// deletion, instead of a decision.
     public boolean isAction() {
         return facts.entrySet().containsAll(ServerAction.FACTS.entrySet());
     }

@@ -84,7 +84,8 @@ public record JournalSummary(
         return superseded ? null : records.get(ended);
     }
 
-    /// Returns the time of the leader's promotion from the timeline history; null if it is not there. Patroni members have no journal, and a journal may not reach back that far.
+    /// Returns the time of the leader's promotion from the timeline history; null if it is not
+    /// there. Patroni members have no journal, and a journal may not reach back that far.
     private static @Nullable Instant promotionTime(
             @Nullable TimelineHistory history, MemberName leader) {
         if (history == null || history.switches().isEmpty()) {
@@ -203,7 +204,8 @@ public record JournalSummary(
                 : start;
     }
 
-    /// Returns the last records of the leader before an election; empty if that leader's journal is not available. A step-down of a still earlier leader must not be attributed to it.
+    /// Returns the last records of the leader before an election; empty if that leader's journal is
+    /// not available. A step-down of a still earlier leader must not be attributed to it.
     private static List<JournalRecord> previousTerm(
             List<JournalRecord> records, JournalRecord election, @Nullable String named) {
         Instant until = election.at().plus(CLOCK_SKEW);
@@ -218,13 +220,15 @@ public record JournalSummary(
         if (named != null && earlier.stream().noneMatch(r -> r.member().equals(named))) {
             return List.of();
         }
-        // `earlier` extends past the election by the clock tolerance, and may include the next leader. Use only records from before the election.
+        // `earlier` extends past the election by the clock tolerance, and may include the next
+        // leader. Use only records from before the election.
         int led = last(earlier, r -> r.isAnyOf(LEADING) && r.at().isBefore(election.at()));
         String former = led < 0 ? named : earlier.get(led).member();
         return lastTermOf(former, earlier, election.at(), election.at().minus(CLOCK_SKEW));
     }
 
-    /// Like [#lastTerm], for the term of one member that began before `next`. A later term of that member is excluded, even if it began within the clock tolerance.
+    /// Like [#lastTerm], for the term of one member that began before `next`. A later term of that
+    /// member is excluded, even if it began within the clock tolerance.
     static List<JournalRecord> lastTermOf(
             @Nullable String member,
             List<JournalRecord> records,

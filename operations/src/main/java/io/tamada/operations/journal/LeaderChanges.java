@@ -91,7 +91,8 @@ public final class LeaderChanges {
         return terms;
     }
 
-    /// Whether a history entry with this time belongs to the term. Both times come from the leader's clock.
+    /// Whether a history entry with this time belongs to the term. Both times come from the
+    /// leader's clock.
     private static boolean isPublishedAt(Term term, Instant at) {
         return term.published() == null
                 && term.own().get(term.start()).is(Rule.PROMOTE)
@@ -125,7 +126,8 @@ public final class LeaderChanges {
         }
     }
 
-    /// Whether a record begins a term. Repeated attempts to promote belong to one term. A standby leader is not promoted, so its term begins with its election.
+    /// Whether a record begins a term. Repeated attempts to promote belong to one term. A standby
+    /// leader is not promoted, so its term begins with its election.
     private static boolean beginsTerm(List<JournalRecord> own, int index) {
         JournalRecord record = own.get(index);
         if (!record.isAnyOf(ACQUIRING)) {
@@ -217,7 +219,9 @@ public final class LeaderChanges {
         return new Change(leader, summary, published, steps);
     }
 
-    /// Adds the timeline switches that name no leader. Each is attached to the change before the next switch if that change has no switch yet, and otherwise becomes a change of unknown kind.
+    /// Adds the timeline switches that name no leader. Each is attached to the change before the
+    /// next switch if that change has no switch yet, and otherwise becomes a change of unknown
+    /// kind.
     private static void addUnnamed(TimelineHistory history, List<Change> changes) {
         int next = changes.size();
         for (Switch line : history.switches().reversed()) {

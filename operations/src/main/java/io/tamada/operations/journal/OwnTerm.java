@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What a member's own journal says about its latest term as the leader. The member publishes it in its status, and the health report uses it to describe the last failover.
+/// What a member's own journal says about its latest term as the leader. The member publishes it in
+/// its status, and the health report uses it to describe the last failover.
 public final class OwnTerm {
 
     /// The field of the status document.

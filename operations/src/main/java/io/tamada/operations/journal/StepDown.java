@@ -13,7 +13,8 @@ record StepDown(JournalRecord decision, ChangeKind kind, String phrase) {
 
     private static final List<StepDownCause> CAUSES =
             List.of(
-                    new StepDownCause(ChangeKind.SWITCHOVER, "switchover from %s", Set.of(Rule.HAND_OVER)),
+                    new StepDownCause(
+                            ChangeKind.SWITCHOVER, "switchover from %s", Set.of(Rule.HAND_OVER)),
                     new StepDownCause(
                             ChangeKind.HANDOVER,
                             "the agent on %s was stopped",
@@ -49,7 +50,8 @@ record StepDown(JournalRecord decision, ChangeKind kind, String phrase) {
         return new StepDownCause(ChangeKind.FAILOVER, phrase, Set.of(rules));
     }
 
-    /// Finds the first step-down in the records; null if there is none. The first is the cause, and later ones are its consequences.
+    /// Finds the first step-down in the records; null if there is none. The first is the cause, and
+    /// later ones are its consequences.
     ///
     /// @param end a leader's records, from its last decision as the leader
     static @Nullable StepDown in(List<JournalRecord> end) {

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 /// @param delayed whether this standby replays WAL late on purpose
 /// @param dataBytes the size of all databases
 /// @param freeBytes the free space on the file system of the data directory
-/// @param freeWalBytes the free space on the file system of the WAL, once the WAL has grown to its full size
+/// @param freeWalBytes the free space on the file system of the WAL, once the WAL has grown to its
+///   full size
 public record MemberCheck(
         UpgradeRecord.Programs from,
         UpgradeRecord.Programs to,

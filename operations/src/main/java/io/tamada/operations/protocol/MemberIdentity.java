@@ -15,7 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Identifies the member that a request is meant for, or that has responded. The address of a lost member may be reused by a member of any cluster. An unknown component is empty, and matches any value.
+/// Identifies the member that a request is meant for, or that has responded. The address of a lost
+/// member may be reused by a member of any cluster. An unknown component is empty, and matches any
+/// value.
 public record MemberIdentity(String scope, String name, String systemId) {
 
     /// Names the recipient of a request. The response has it too, if the recipient has checked it.
@@ -34,7 +36,8 @@ public record MemberIdentity(String scope, String name, String systemId) {
         scope = scope.replaceAll("^/+|/+$", "");
     }
 
-    /// Returns the identity that all members of a cluster share. It has no system identifier during a major upgrade, because the members' identifiers then differ.
+    /// Returns the identity that all members of a cluster share. It has no system identifier during
+    /// a major upgrade, because the members' identifiers then differ.
     public static MemberIdentity ofCluster(String scope, @Nullable ClusterView view) {
         SystemId id = view == null || view.upgrade() != null ? null : view.systemId();
         return new MemberIdentity(scope, "", id == null ? "" : id.value());

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// itself in the response just before. That costs one round trip, and is never remembered.
 public final class MemberLogin {
 
-    /// The one read that needs the password from the start: without it, the request succeeds but leaves out the values.
+    /// The one read that needs the password from the start: without it, the request succeeds but
+    /// leaves out the values.
     private static final String HISTORY = "/config-history";
 
     private final @Nullable String authorization;
@@ -57,11 +58,16 @@ public final class MemberLogin {
         return "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8));
     }
 
-    /// Sends a request. A read gets the password only after the server has demanded it. Fails with [UnidentifiedServerException] if the password is needed and must not be sent.
+    /// Sends a request. A read gets the password only after the server has demanded it. Fails with
+    /// [UnidentifiedServerException] if the password is needed and must not be sent.
     ///
-    /// @param first the reads to try for the identification, before the server's status is requested
+    /// @param first the reads to try for the identification, before the server's status is
+    ///   requested
     public CompletableFuture<HttpResponse<String>> send(
-            HttpRequest request, MemberIdentity wanted, RequestSender sender, List<IdentityProbe> first) {
+            HttpRequest request,
+            MemberIdentity wanted,
+            RequestSender sender,
+            List<IdentityProbe> first) {
         if (authorization == null) {
             return sender.send(request);
         }
@@ -95,7 +101,10 @@ public final class MemberLogin {
     }
 
     private CompletableFuture<HttpResponse<String>> afterIdentification(
-            HttpRequest authorized, MemberIdentity wanted, RequestSender sender, List<IdentityProbe> probes) {
+            HttpRequest authorized,
+            MemberIdentity wanted,
+            RequestSender sender,
+            List<IdentityProbe> probes) {
         if (verifiesTls && authorized.uri().getScheme().equalsIgnoreCase("https")) {
             return sender.send(authorized);
         }
@@ -113,10 +122,7 @@ public final class MemberLogin {
                     }
                     return probes.size() > 1
                             ? afterIdentification(
-                                    authorized,
-                                    wanted,
-                                    sender,
-                                    probes.subList(1, probes.size()))
+                                    authorized, wanted, sender, probes.subList(1, probes.size()))
                             : failedFuture(unidentified(response, wanted));
                 });
     }
@@ -134,7 +140,8 @@ public final class MemberLogin {
                         .contains(MemberIdentity.CHECKED);
     }
 
-    private static UnidentifiedServerException unidentified(HttpResponse<String> response, MemberIdentity wanted) {
+    private static UnidentifiedServerException unidentified(
+            HttpResponse<String> response, MemberIdentity wanted) {
         return new UnidentifiedServerException(
                 response.statusCode() == MemberIdentity.MISDIRECTED
                                 || MemberIdentity.ofStatus(response.body()).contradicts(wanted)

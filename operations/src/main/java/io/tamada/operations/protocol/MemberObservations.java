@@ -8,7 +8,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a member has observed for the evaluation of the cluster's health, and its JSON form: `tamada.observed` of the status document. What the member has not observed is null or empty, and so is a field with an invalid value.
+/// What a member has observed for the evaluation of the cluster's health, and its JSON form:
+/// `tamada.observed` of the status document. What the member has not observed is null or empty, and
+/// so is a field with an invalid value.
 ///
 /// @param checked the names of the periodic checks that completed last time
 /// @param synchronousCommit the setting of a primary
@@ -19,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// @param archives whether the running server archives WAL as a primary, or would
 /// @param lastArchivedWal the last segment that a primary has archived since its start
 /// @param offersTls whether the running server offers TLS to clients
-/// @param readOnly the scopes, such as roles and databases, for which `default_transaction_read_only` is on, or would be on a primary
-/// @param libcVersion the version of the C library, if the data has a locale that depends on it and PostgreSQL has recorded no version
+/// @param readOnly the scopes, such as roles and databases, for which
+///   `default_transaction_read_only` is on, or would be on a primary
+/// @param libcVersion the version of the C library, if the data has a locale that depends on it and
+///   PostgreSQL has recorded no version
 /// @param stalledStandbys the standbys of a primary that lack WAL and acknowledge nothing
 /// @param applyDelay the `recovery_min_apply_delay` of a standby that has one
 /// @param configuredAt when the agent last loaded its configuration

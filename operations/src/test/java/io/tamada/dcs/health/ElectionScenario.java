@@ -44,7 +44,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster without a leader, in which each survivor runs the real policy on the same facts. The second timeline branches off the first at [#FORK].
+/// A cluster without a leader, in which each survivor runs the real policy on the same facts. The
+/// second timeline branches off the first at [#FORK].
 ///
 /// @param acknowledged `acknowledged_lsn`; null for none
 record ElectionScenario(

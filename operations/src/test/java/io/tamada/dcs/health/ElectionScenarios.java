@@ -10,7 +10,8 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// Generates small random clusters. Each property has few values, so a seeded sample covers most of their pairs and triples.
+/// Generates small random clusters. Each property has few values, so a seeded sample covers most of
+/// their pairs and triples.
 final class ElectionScenarios {
 
     private ElectionScenarios() {}

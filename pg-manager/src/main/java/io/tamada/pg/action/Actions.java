@@ -47,7 +47,10 @@ public final class Actions {
         if (!affected.isEmpty()) {
             report(
                     new ServerAction(
-                            action.id(), action.text() + ": " + abbreviatedList(affected), why, null));
+                            action.id(),
+                            action.text() + ": " + abbreviatedList(affected),
+                            why,
+                            null));
         }
         return affected;
     }

@@ -76,7 +76,11 @@ public final class ArchiveAccessCheck implements AutoCloseable {
         }
         // Wait until the standby streams. Before that the server runs the command itself, and a
         // request for another segment would discard what pgBackRest has prefetched.
-        if (now == null || isVerified || standby == null || !standby.isStreaming() || !job.isDue()) {
+        if (now == null
+                || isVerified
+                || standby == null
+                || !standby.isStreaming()
+                || !job.isDue()) {
             return;
         }
         // The newest segment may not be retrievable yet, as with Barman, so the segment that failed

@@ -110,7 +110,8 @@ final class ArchiveGapCheck {
                     gaps = findGaps();
                     // Report only gaps that were found twice: by then a former primary that is
                     // still running has archived its backlog.
-                    confirmedGaps = gaps.stream().filter(before::contains).map(this::gapFinding).toList();
+                    confirmedGaps =
+                            gaps.stream().filter(before::contains).map(this::gapFinding).toList();
                 }
                 List<Finding> found = new ArrayList<>(confirmedGaps);
                 String next = HistoryFiles.name(subject.current().value() + 1);
@@ -119,7 +120,8 @@ final class ArchiveGapCheck {
                 }
                 problems = List.copyOf(found);
             } finally {
-                gapSearchDue = gaps.isEmpty() ? gapSearchDue : Deadline.after(instance.time(), SOON);
+                gapSearchDue =
+                        gaps.isEmpty() ? gapSearchDue : Deadline.after(instance.time(), SOON);
                 job.dueWithin(gapSearchDue.remaining());
             }
         }
@@ -131,7 +133,9 @@ final class ArchiveGapCheck {
             }
             Set<String> found = new TreeSet<>();
             for (TimelineSwitchFiles files :
-                    TimelineSwitchFiles.of(subject.history(), subject.current(), size).reversed().stream()
+                    TimelineSwitchFiles.of(subject.history(), subject.current(), size)
+                            .reversed()
+                            .stream()
                             .filter(files -> files.timeline() > subject.confirmed())
                             .limit(SWITCHES_MAX)
                             .toList()) {

@@ -57,13 +57,13 @@ public final class ArchivePlan {
     /// @param process identifies one run of the command
     /// @param hasCopy whether the standby has a complete local copy of the segment
     /// @param isIndispensable whether the file is the history of the standby's own timeline, and is
-    ///     missing locally. Without it, the server would assume that the timeline has no parents
+    ///   missing locally. Without it, the server would assume that the timeline has no parents
     public record Request(long process, String file, boolean hasCopy, boolean isIndispensable) {}
 
     /// The situation of the standby while a request runs.
     ///
     /// @param upstreamIsAlive whether the upstream has just accepted a connection; matters only
-    ///     while the cluster is paused
+    ///   while the cluster is paused
     /// @param isBackup whether recovery has yet to reach the end of a base backup or rewind
     /// @param isPromotionRequested whether the agent or anybody else has requested a promotion
     public record Standby(
@@ -207,7 +207,9 @@ public final class ArchivePlan {
 
         public Duration limit() {
             Duration usual = Collections.min(List.of(latency.multipliedBy(2), PROMOTION_WAIT_MAX));
-            return need == ArchiveNeed.NONE ? Collections.max(List.of(PROMOTION_WAIT_MIN, usual)) : PROMOTION_WAIT_MAX;
+            return need == ArchiveNeed.NONE
+                    ? Collections.max(List.of(PROMOTION_WAIT_MIN, usual))
+                    : PROMOTION_WAIT_MAX;
         }
 
         /// Whether the standby may still get needed WAL from the archive. Called repeatedly before
@@ -297,13 +299,15 @@ public final class ArchivePlan {
     /// archive has the segment that replaces it.
     ///
     /// @param isPlaceholder whether the file is a placeholder for the history file of a skipped
-    ///     timeline number
-    public static FileDisposition disposition(String name, boolean isPlaceholder, ClusterTimelines timelines, ArchiveLookup answer) {
+    ///   timeline number
+    public static FileDisposition disposition(
+            String name, boolean isPlaceholder, ClusterTimelines timelines, ArchiveLookup answer) {
         int timeline = WalQueue.timeline(name);
         boolean ended =
                 timeline < timelines.timeline()
                         || (timeline == timelines.timeline() && timelines.handedOver());
-        FileDisposition whenDue = ended ? new FileDisposition.Deliver() : new FileDisposition.Keep();
+        FileDisposition whenDue =
+                ended ? new FileDisposition.Deliver() : new FileDisposition.Keep();
         if (isPlaceholder) {
             return switch (answer) {
                 case NOT_ASKED -> new FileDisposition.Ask(name);

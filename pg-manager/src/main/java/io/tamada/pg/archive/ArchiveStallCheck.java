@@ -68,7 +68,9 @@ final class ArchiveStallCheck {
 
     List<Finding> problems() {
         Result known = finding;
-        return known != null && known.place().equals(replayPosition) ? List.of(known.problem()) : List.of();
+        return known != null && known.place().equals(replayPosition)
+                ? List.of(known.problem())
+                : List.of();
     }
 
     private @Nullable Finding examine(ReplayPosition at) throws IOException, InterruptedException {

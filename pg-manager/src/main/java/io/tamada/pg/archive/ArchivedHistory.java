@@ -37,8 +37,8 @@ final class ArchivedHistory {
 
     private volatile Result last = new Result(0, Duration.ZERO);
 
-    /// @param highestUsed the highest timeline that the archive is known to have; 0 if none is later than
-    ///     the standby's
+    /// @param highestUsed the highest timeline that the archive is known to have; 0 if none is
+    ///   later than the standby's
     /// @param latency the archive's last response time; zero if it did not respond
     private record Result(int highestUsed, Duration latency) {}
 
@@ -72,7 +72,10 @@ final class ArchivedHistory {
             long asked = instance.time().nanos();
             CommandResult answer =
                     ArchiveCommands.tryRestore(
-                            instance.data(), command, HistoryFiles.name(next), ArchivePlan.PROMOTION_WAIT_MAX);
+                            instance.data(),
+                            command,
+                            HistoryFiles.name(next),
+                            ArchivePlan.PROMOTION_WAIT_MAX);
             Duration latency = Duration.ofNanos(instance.time().nanos() - asked);
             int taken = last.highestUsed();
             if (!answer.succeeded()) {
@@ -93,7 +96,9 @@ final class ArchivedHistory {
 
     /// Makes the next promotion skip the timeline numbers that the archive is known to have.
     void skipUsedTimelines() throws IOException {
-        for (int number = standbyTimeline + 1; standbyTimeline > 0 && number <= last.highestUsed(); number++) {
+        for (int number = standbyTimeline + 1;
+                standbyTimeline > 0 && number <= last.highestUsed();
+                number++) {
             if (!local.exists(number)) {
                 local.writePlaceholder(number);
             }

@@ -46,7 +46,8 @@ final class Backlog {
 
     /// Returns the parameter setting that prevents a server from removing any WAL.
     static Map<String, String> keepAllWalSetting(PgVersion version) {
-        return Map.of(version.atLeast(130_000) ? "wal_keep_size" : "wal_keep_segments", KEEP_ALL_WAL);
+        return Map.of(
+                version.atLeast(130_000) ? "wal_keep_size" : "wal_keep_segments", KEEP_ALL_WAL);
     }
 
     Path file() {

@@ -172,10 +172,16 @@ final class BacklogArchiver implements AutoCloseable {
         String error = null;
         if (timeline != null) {
             BooleanSupplier ends =
-                    () -> closed || roundLock.hasQueuedThreads() || (listed && !data.hasStandbySignal());
+                    () ->
+                            closed
+                                    || roundLock.hasQueuedThreads()
+                                    || (listed && !data.hasStandbySignal());
             var round =
                     new DeliveryRound(
-                            commands.with(runner, ROUND_COMMAND_TIMEOUT), timelines, archiveQuery(), ends);
+                            commands.with(runner, ROUND_COMMAND_TIMEOUT),
+                            timelines,
+                            archiveQuery(),
+                            ends);
             round.deliver(spool.queue, spool.queue.waiting(), spool::remove);
             // With archive_mode = always, the standby's own archiver archives the backlog.
             if (listed && !commands.isArchiveModeAlways()) {
@@ -246,9 +252,15 @@ final class BacklogArchiver implements AutoCloseable {
             Backlog backlog, Spool spool, ClusterTimelines timelines, @Nullable String error)
             throws IOException {
         List<Finding> found = new ArrayList<>();
-        waiting(backlog.wal, DeliveryRound.neededForRestore(data, timelines, backlog.waiting()), error)
+        waiting(
+                        backlog.wal,
+                        DeliveryRound.neededForRestore(data, timelines, backlog.waiting()),
+                        error)
                 .ifPresent(found::add);
-        waiting(spool.queue, DeliveryRound.neededForRestore(data, timelines, spool.queue.waiting()), error)
+        waiting(
+                        spool.queue,
+                        DeliveryRound.neededForRestore(data, timelines, spool.queue.waiting()),
+                        error)
                 .ifPresent(found::add);
         List<String> lost = backlog.lost();
         if (!lost.isEmpty()) {
@@ -283,7 +295,8 @@ final class BacklogArchiver implements AutoCloseable {
         Deadline from =
                 before != null && !atOnce
                         ? before.from()
-                        : Deadline.after(instance.time(), atOnce ? Duration.ZERO : GRACE_BEFORE_REJOIN);
+                        : Deadline.after(
+                                instance.time(), atOnce ? Duration.ZERO : GRACE_BEFORE_REJOIN);
         report = problems.isEmpty() ? null : new Report(problems, from);
     }
 
@@ -314,9 +327,9 @@ final class BacklogArchiver implements AutoCloseable {
     /// quick, and otherwise in the spool. Call it within [#withDeliverySuspended].
     ///
     /// @param ofCluster false if the data may belong to another cluster, whose WAL must not reach
-    ///     this archive
+    ///   this archive
     /// @param source the history that the data will follow. Files that belong to it are offered to
-    ///     the archive first. Null to use only the spool
+    ///   the archive first. Null to use only the spool
     /// @return empty if the WAL may be removed, otherwise the reason and its remedy
     Optional<Finding> saveUnarchivedWal(boolean ofCluster, @Nullable SourceHistory source)
             throws InterruptedException {
@@ -372,8 +385,12 @@ final class BacklogArchiver implements AutoCloseable {
             } catch (IOException e) {
                 if (ofCluster) {
                     // The archive is the last place to keep this WAL, so no file is held back.
-                    var any = new ClusterTimelines(Integer.MAX_VALUE, TimelineHistory.EMPTY, 0, false);
-                    var round = new DeliveryRound(commands, any, _ -> ArchiveLookup.MISSING, () -> closed);
+                    var any =
+                            new ClusterTimelines(
+                                    Integer.MAX_VALUE, TimelineHistory.EMPTY, 0, false);
+                    var round =
+                            new DeliveryRound(
+                                    commands, any, _ -> ArchiveLookup.MISSING, () -> closed);
                     round.deliver(backlog.wal, backlog.waiting(), backlog.wal::markDone);
                     error = round.error();
                 }
@@ -411,8 +428,11 @@ final class BacklogArchiver implements AutoCloseable {
     /// Counts the files in the spool that a restore of the cluster's history needs.
     static int countNeededInSpool(DataDirectory data, ControlFile control)
             throws IOException, InterruptedException {
-        ClusterTimelines timelines = DeliveryRound.timelines(data, new HistoryFiles(data).newestWithWal(), false);
-        return DeliveryRound.neededForRestore(data, timelines, Spool.of(data, control).queue.waiting()).size();
+        ClusterTimelines timelines =
+                DeliveryRound.timelines(data, new HistoryFiles(data).newestWithWal(), false);
+        return DeliveryRound.neededForRestore(
+                        data, timelines, Spool.of(data, control).queue.waiting())
+                .size();
     }
 
     /// Called when the server has shut down for a switchover. It may have left WAL for the agent to
@@ -449,7 +469,8 @@ final class BacklogArchiver implements AutoCloseable {
                             handedOver ? new HistoryFiles(data).newestWithWal() : lastTimeline,
                             handedOver);
             var round =
-                    new DeliveryRound(commands.with(runner, null), timelines, archiveQuery(), () -> false);
+                    new DeliveryRound(
+                            commands.with(runner, null), timelines, archiveQuery(), () -> false);
             List<String> left = new ArrayList<>();
             if (spool != null) {
                 dropOutdatedHistory(backlog.wal, spool);

@@ -43,9 +43,13 @@ final class DeliveryRound {
     private final Map<String, ArchiveLookup> answers = new HashMap<>();
     private @Nullable String error;
 
-    /// @param shouldStop whether to end the round early; checked between files, so it does not stop a
-    ///     running command
-    DeliveryRound(ArchiveCommands commands, ClusterTimelines timelines, ArchiveQuery archiveQuery, BooleanSupplier shouldStop) {
+    /// @param shouldStop whether to end the round early; checked between files, so it does not stop
+    ///   a running command
+    DeliveryRound(
+            ArchiveCommands commands,
+            ClusterTimelines timelines,
+            ArchiveQuery archiveQuery,
+            BooleanSupplier shouldStop) {
         this.commands = commands;
         this.timelines = timelines;
         this.archiveQuery = archiveQuery;
@@ -64,7 +68,8 @@ final class DeliveryRound {
 
     /// Returns a lookup that runs `restore_command`. Without one, a segment is assumed to be
     /// archived once this server has removed it.
-    static ArchiveQuery archiveQuery(DataDirectory data, ArchiveCommands commands, String restoreCommand) {
+    static ArchiveQuery archiveQuery(
+            DataDirectory data, ArchiveCommands commands, String restoreCommand) {
         return name -> {
             if (restoreCommand.isBlank()) {
                 return WalQueue.isHistory(name) || isLocal(data, name)
@@ -81,7 +86,8 @@ final class DeliveryRound {
 
     /// Returns those of the files that a restore of the cluster's history needs. A file is left out
     /// if it is only held back until a segment that the cluster still uses is archived.
-    static List<String> neededForRestore(DataDirectory data, ClusterTimelines timelines, List<String> waiting) {
+    static List<String> neededForRestore(
+            DataDirectory data, ClusterTimelines timelines, List<String> waiting) {
         return waiting.stream()
                 .filter(name -> {
                     String replacement = ArchivePlan.replacement(name, timelines);
@@ -111,7 +117,8 @@ final class DeliveryRound {
             FileDisposition disposition = disposition(queue, name);
             if (disposition instanceof FileDisposition.Discard) {
                 removal.remove(name);
-            } else if (disposition instanceof FileDisposition.Deliver && !shouldStop.getAsBoolean()) {
+            } else if (disposition instanceof FileDisposition.Deliver
+                    && !shouldStop.getAsBoolean()) {
                 command = command == null ? commands.command() : command;
                 String failure =
                         inPlace
@@ -131,7 +138,8 @@ final class DeliveryRound {
     /// archives other ready files in advance.
     private boolean areAllDue(WalQueue queue, List<String> names) throws IOException {
         for (String name : names) {
-            if (!(ArchivePlan.disposition(name, isPlaceholder(queue, name), timelines, ArchiveLookup.NOT_ASKED)
+            if (!(ArchivePlan.disposition(
+                            name, isPlaceholder(queue, name), timelines, ArchiveLookup.NOT_ASKED)
                     instanceof FileDisposition.Deliver)) {
                 return false;
             }
@@ -143,9 +151,11 @@ final class DeliveryRound {
         return WalQueue.isHistory(name) && !HistoryFiles.isReal(queue.file(name));
     }
 
-    private FileDisposition disposition(WalQueue queue, String name) throws IOException, InterruptedException {
+    private FileDisposition disposition(WalQueue queue, String name)
+            throws IOException, InterruptedException {
         boolean placeholder = isPlaceholder(queue, name);
-        FileDisposition disposition = ArchivePlan.disposition(name, placeholder, timelines, ArchiveLookup.NOT_ASKED);
+        FileDisposition disposition =
+                ArchivePlan.disposition(name, placeholder, timelines, ArchiveLookup.NOT_ASKED);
         if (!(disposition instanceof FileDisposition.Ask(String other))) {
             return disposition;
         }

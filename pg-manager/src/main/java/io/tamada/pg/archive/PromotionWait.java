@@ -69,7 +69,8 @@ public final class PromotionWait implements AutoCloseable {
     /// Cancels the server's `restore_command` if the archive has exceeded its time limit. Called
     /// periodically.
     public void enforceTimeout() throws IOException, SQLException, InterruptedException {
-        RestoreScript.Run run = hasRestoreCommand && plan.isOverdue(time.nanos()) ? script.running() : null;
+        RestoreScript.Run run =
+                hasRestoreCommand && plan.isOverdue(time.nanos()) ? script.running() : null;
         if (run == null) {
             return;
         }

@@ -156,7 +156,8 @@ final class RestoreCommandWatch {
                 () -> {
                     try {
                         logins.open(logins.replication(upstream)).close();
-                        upstreamAliveUntil = Deadline.after(instance.time(), RestoreTimeout.BYPASS_PERIOD);
+                        upstreamAliveUntil =
+                                Deadline.after(instance.time(), RestoreTimeout.BYPASS_PERIOD);
                         plan.upstreamProbed(true);
                     } catch (SQLException _) {
                         upstreamAliveUntil = null;

@@ -155,7 +155,8 @@ final class RestoreTimeout {
     private boolean givesUpForBypass(String file, Need need, long nowNanos) {
         if (!isBypassing(nowNanos)) {
             givenUpInBypass.clear();
-            Duration first = need == Need.HAS_OWN_WAL ? INITIAL_TIMEOUT_WITHOUT_UPSTREAM : INITIAL_TIMEOUT;
+            Duration first =
+                    need == Need.HAS_OWN_WAL ? INITIAL_TIMEOUT_WITHOUT_UPSTREAM : INITIAL_TIMEOUT;
             if (nowNanos - sinceNanos < first.toNanos() * factor) {
                 return false;
             }

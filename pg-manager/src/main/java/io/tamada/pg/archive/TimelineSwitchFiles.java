@@ -15,13 +15,14 @@ import java.util.stream.Stream;
 ///
 /// @param timeline the number of the new timeline
 /// @param needed the history files and the last complete segment, without which a recovery ends at
-///     the switch. Segments are archived in order, so any backlog includes that segment
+///   the switch. Segments are archived in order, so any backlog includes that segment
 /// @param earlier a sample of the segments before the switch, at doubling distances
 /// @param later the first segment of the new timeline
 record TimelineSwitchFiles(int timeline, List<String> needed, List<String> earlier, String later) {
 
     /// Returns the files for each switch, oldest first.
-    static List<TimelineSwitchFiles> of(TimelineHistory written, Timeline current, long segmentSize) {
+    static List<TimelineSwitchFiles> of(
+            TimelineHistory written, Timeline current, long segmentSize) {
         TimelineHistory history = written.effective();
         List<TimelineHistory.Switch> switches = history.switches();
         LongFunction<String> name =

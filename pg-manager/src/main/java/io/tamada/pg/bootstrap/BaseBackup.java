@@ -45,8 +45,8 @@ final class BaseBackup {
     private static final int ATTEMPTS = 2;
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
-    /// The pause before the source is checked again. The WAL sender of a standby that has just been stopped may still
-    /// be running there.
+    /// The pause before the source is checked again. The WAL sender of a standby that has just been
+    /// stopped may still be running there.
     private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
 
     private static final Duration CONNECTION_CHECK_TIMEOUT = Duration.ofSeconds(30);
@@ -96,7 +96,8 @@ final class BaseBackup {
             return login;
         }
         try (RemoteSession session =
-                logins.openForRepair(logins.asRewind(source).withTimeout(SourceDataDirectory.TIMEOUT))) {
+                logins.openForRepair(
+                        logins.asRewind(source).withTimeout(SourceDataDirectory.TIMEOUT))) {
             return obstacles.checkBaseBackup(
                     layout(source, options, intent), options, new SourceDataDirectory(session));
         } catch (SQLException e) {
@@ -108,8 +109,8 @@ final class BaseBackup {
         }
     }
 
-    /// Whether the source refuses a login without the client certificate. A source that is busy or unreachable gives
-    /// false.
+    /// Whether the source refuses a login without the client certificate. A source that is busy or
+    /// unreachable gives false.
     private boolean needsCertificate(ServerAddress source) {
         Credentials role = instance.settings().replication.withoutCertificate();
         try (RemoteSession _ = logins.openForRepair(logins.replication(source, role))) {
@@ -172,7 +173,8 @@ final class BaseBackup {
             problem = result.problem("base backup of " + source.urlForm());
             LOG.log(System.Logger.Level.WARNING, problem);
             if (result.err().contains("CREATE_REPLICATION_SLOT") && !options.has("slot")) {
-                // The source has no free slot for the temporary one. The member's own slot retains the WAL.
+                // The source has no free slot for the temporary one. The member's own slot retains
+                // the WAL.
                 arguments.add("--no-slot");
             }
         }

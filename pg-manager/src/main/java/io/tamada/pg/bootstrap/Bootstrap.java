@@ -13,12 +13,12 @@ import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.rewind.Rejoin;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PgInstance;
-import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerLifecycle;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.task.ServerControl;
 
-/// Creates a member's data directory. The steps are in [NewCluster] for the first member of a cluster, and in [Clone]
-/// for the others.
+/// Creates a member's data directory. The steps are in [NewCluster] for the first member of a
+/// cluster, and in [Clone] for the others.
 public final class Bootstrap {
 
     private final NewCluster newCluster;

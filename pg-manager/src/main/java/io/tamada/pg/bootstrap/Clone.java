@@ -20,8 +20,8 @@ import io.tamada.pg.rewind.Rejoin;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerLifecycle;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.task.ServerControl;
@@ -76,8 +76,9 @@ final class Clone {
         postmaster = instance.postmaster();
     }
 
-    /// Clones into a directory that is empty or contains the leftovers of a recorded operation. A complete cluster is
-    /// also replaced, as `PostgresTask.Clone` specifies, unless it has appeared after a probe found no data.
+    /// Clones into a directory that is empty or contains the leftovers of a recorded operation. A
+    /// complete cluster is also replaced, as `PostgresTask.Clone` specifies, unless it has appeared
+    /// after a probe found no data.
     TaskResult createReplica(Upstream source, boolean baseBackupOnly, TaskProgress progress)
             throws InterruptedException {
         try {
@@ -88,7 +89,8 @@ final class Clone {
             }
             return switch (store.state()) {
                 case DataState.Unreadable(String problem) -> new TaskResult.Failed(problem, true);
-                case DataState.PartialCluster(String problem) -> new TaskResult.Failed(problem, false);
+                case DataState.PartialCluster(String problem) ->
+                        new TaskResult.Failed(problem, false);
                 default -> copy(source, baseBackupOnly, replacement, progress);
             };
         } catch (IOException e) {
@@ -101,7 +103,8 @@ final class Clone {
     TaskResult reinitialize(Upstream source, boolean baseBackupOnly, TaskProgress progress)
             throws InterruptedException {
         try {
-            return archive.withDeliverySuspended(() -> stopAndReplace(source, baseBackupOnly, progress));
+            return archive.withDeliverySuspended(
+                    () -> stopAndReplace(source, baseBackupOnly, progress));
         } finally {
             store.discardUnusedHostFiles();
         }
@@ -136,7 +139,8 @@ final class Clone {
     private Optional<Finding> checkWhileRunning(Upstream source, boolean baseBackupOnly)
             throws InterruptedException {
         if (data.hasClusterFiles() && !data.hasData()) {
-            // The remaining files will be moved aside, and each replica method makes its own checks.
+            // The remaining files will be moved aside, and each replica method makes its own
+            // checks.
             return Optional.empty();
         }
         ServerAddress address = methods.address(source);

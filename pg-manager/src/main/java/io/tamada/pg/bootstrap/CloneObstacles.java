@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds problems that would make a replica method fail after the data has been deleted. It changes nothing, and skips
-/// a check that cannot be carried out.
+/// Finds problems that would make a replica method fail after the data has been deleted. It changes
+/// nothing, and skips a check that cannot be carried out.
 record CloneObstacles(ServerSettings settings, DataDirectory data) {
 
     private static final System.Logger LOG = System.getLogger(CloneObstacles.class.getName());
@@ -77,8 +77,8 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
         return Optional.empty();
     }
 
-    /// Checks whether `pg_basebackup` needs a TLS file that would be deleted with the data. If the client certificate
-    /// is missing, libpq logs in without one.
+    /// Checks whether `pg_basebackup` needs a TLS file that would be deleted with the data. If the
+    /// client certificate is missing, libpq logs in without one.
     ///
     /// @param needsCertificate whether the source refuses such a login
     Optional<Finding> checkTlsFiles(BooleanSupplier needsCertificate) {
@@ -179,8 +179,8 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
         return Optional.empty();
     }
 
-    private static Optional<Finding> checkSourceServer(SourceDataDirectory source, ProgramOptions options)
-            throws SQLException {
+    private static Optional<Finding> checkSourceServer(
+            SourceDataDirectory source, ProgramOptions options) throws SQLException {
         for (String location : source.tablespaces().values()) {
             if (UnusualFile.isTooLong(location)) {
                 return obstacle(
@@ -212,9 +212,10 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                 : Optional.empty();
     }
 
-    /// Checks the free space. The estimate is optimistic: it includes only what is certain to be needed, and all that
-    /// the deletion may free.
-    private Optional<Finding> checkFreeSpace(SourceDataDirectory source) throws IOException, SQLException {
+    /// Checks the free space. The estimate is optimistic: it includes only what is certain to be
+    /// needed, and all that the deletion may free.
+    private Optional<Finding> checkFreeSpace(SourceDataDirectory source)
+            throws IOException, SQLException {
         long lacking = Mounts.missingBytes(data.root(), source.tableBytes());
         if (lacking == 0) {
             return Optional.empty();

@@ -105,8 +105,9 @@ final class Initdb {
         return Optional.empty();
     }
 
-    /// Returns the authentication method for passwords. `initdb` also derives `password_encryption` from it. Before
-    /// PostgreSQL 14, passwords would otherwise be stored as MD5, which a `pg_hba` that requires SCRAM would reject.
+    /// Returns the authentication method for passwords. `initdb` also derives `password_encryption`
+    /// from it. Before PostgreSQL 14, passwords would otherwise be stored as MD5, which a `pg_hba`
+    /// that requires SCRAM would reject.
     private static String passwordMethod(ServerSettings settings, PgVersion version) {
         Map<String, String> parameters = settings.parameters.base();
         boolean byDefault =

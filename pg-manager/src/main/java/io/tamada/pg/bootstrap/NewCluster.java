@@ -247,7 +247,8 @@ final class NewCluster {
                     return failure(result.problem("post_bootstrap"));
                 }
             }
-            Roles.createReplicationAndRewindRoles(connection, settings, instance.programs().version());
+            Roles.createReplicationAndRewindRoles(
+                    connection, settings, instance.programs().version());
             return Optional.empty();
         } catch (SQLException e) {
             return failure("could not create roles in the new cluster: " + Sql.problem(e));
@@ -256,7 +257,8 @@ final class NewCluster {
         }
     }
 
-    /// Retries a login that times out for as long as a start may take, because a failure discards the new data.
+    /// Retries a login that times out for as long as a start may take, because a failure discards
+    /// the new data.
     private Connection firstLogin(Duration timeout, TaskProgress progress)
             throws SQLException, InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();

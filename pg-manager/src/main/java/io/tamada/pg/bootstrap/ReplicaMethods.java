@@ -122,7 +122,9 @@ final class ReplicaMethods {
             BackupLayout layout = baseBackup.layout(address, options, intent);
             Optional<Finding> mounted = layout.mountPoint(data.root());
             Optional<Finding> blocked =
-                    mounted.isPresent() ? mounted : store.roomObstacle(layout.externalDirectories(), intent);
+                    mounted.isPresent()
+                            ? mounted
+                            : store.roomObstacle(layout.externalDirectories(), intent);
             return blocked.isPresent() && data.hasData()
                     ? blocked.map(CloneObstacles::dataUnchanged)
                     : baseBackup.checkSource(address, options);
@@ -274,8 +276,8 @@ final class ReplicaMethods {
         }
     }
 
-    /// Checks that the restored backup belongs to this cluster. After a major upgrade or its rollback, the latest
-    /// backup has another system identifier.
+    /// Checks that the restored backup belongs to this cluster. After a major upgrade or its
+    /// rollback, the latest backup has another system identifier.
     private Optional<Finding> checkSystemIdentifier(ReplicaMethod.CustomMethod method)
             throws IOException {
         SystemId cluster = creation.cluster();

@@ -36,15 +36,16 @@ final class Roles {
 
     private Roles() {}
 
-    static void createSuperuser(Connection connection, ServerSettings settings) throws SQLException {
+    static void createSuperuser(Connection connection, ServerSettings settings)
+            throws SQLException {
         Credentials role = settings.superuser;
         if (role.username() != null && role.password() != null) {
             create(connection, role, "SUPERUSER", settings.requiresScram());
         }
     }
 
-    static void createReplicationAndRewindRoles(Connection connection, ServerSettings settings, PgVersion version)
-            throws SQLException {
+    static void createReplicationAndRewindRoles(
+            Connection connection, ServerSettings settings, PgVersion version) throws SQLException {
         if (settings.replication.username() != null) {
             create(connection, settings.replication, "REPLICATION", settings.requiresScram());
         }
@@ -96,8 +97,8 @@ final class Roles {
         }
     }
 
-    /// Sends the password as a hash. It is sent in clear text only if the server refuses the hash, for example because
-    /// a password policy must see the password.
+    /// Sends the password as a hash. It is sent in clear text only if the server refuses the hash,
+    /// for example because a password policy must see the password.
     private static void withPassword(
             Connection connection, String statement, String user, Secret password, boolean scram)
             throws SQLException {

@@ -4,8 +4,8 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.pg.archive.Archive;
-import io.tamada.pg.config.trial.Trials;
 import io.tamada.pg.config.trial.ConfigTrialResult;
+import io.tamada.pg.config.trial.Trials;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.PgInstance;
@@ -19,7 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the [RenderedConfig] from the user's settings and the policy's orders. Never waits for a trial.
+/// Builds the [RenderedConfig] from the user's settings and the policy's orders. Never waits for a
+/// trial.
 final class ConfigRenderer {
 
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
@@ -57,13 +58,15 @@ final class ConfigRenderer {
         running = version;
     }
 
-    RenderedConfig render(MemberRole role, boolean standby) throws IOException, InterruptedException {
+    RenderedConfig render(MemberRole role, boolean standby)
+            throws IOException, InterruptedException {
         return render(role, standby, standby ? instance.control().recent(CONTROL_WAIT) : null);
     }
 
     /// @param control the control file of a server in recovery, whose limits must be at least those
     ///   of the server that wrote the WAL
-    RenderedConfig render(MemberRole role, boolean standby, ControlFile.@Nullable ControlFileContent control)
+    RenderedConfig render(
+            MemberRole role, boolean standby, ControlFile.@Nullable ControlFileContent control)
             throws IOException, InterruptedException {
         ServerSettings settings = instance.settings();
         ClusterSettings cluster = ordered.cluster();
@@ -78,7 +81,9 @@ final class ConfigRenderer {
         // A standby removes old segments whether or not they are archived.
         boolean keepsWal = standby && Archive.needsWal(instance.data(), settings.name);
         ServerConfig config =
-                keepsWal ? choice.config().with(Archive.keepAllWalSetting(version)) : choice.config();
+                keepsWal
+                        ? choice.config().with(Archive.keepAllWalSetting(version))
+                        : choice.config();
         Parameters parameters =
                 new Parameters(config.parameters(), PendingRestart.NONE, List.of())
                         .withRuntimeInputs(
@@ -88,7 +93,8 @@ final class ConfigRenderer {
                                         sync.wanted(standby),
                                         ordered.current().feedbackNeeded(),
                                         control == null ? null : control.values()));
-        report.setRecoveryProblems(standby ? RecoverySettings.problems(settings, cluster) : List.of());
+        report.setRecoveryProblems(
+                standby ? RecoverySettings.problems(settings, cluster) : List.of());
         return new RenderedConfig(
                 settings,
                 version,

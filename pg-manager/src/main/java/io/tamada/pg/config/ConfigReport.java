@@ -5,9 +5,9 @@ import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.pg.ConfigurationCheck;
+import io.tamada.pg.config.trial.ConfigTrialResult;
 import io.tamada.pg.config.trial.TrialOutcome;
 import io.tamada.pg.config.trial.Trials;
-import io.tamada.pg.config.trial.ConfigTrialResult;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
 import io.tamada.pg.os.CommandRunner;
@@ -124,8 +124,10 @@ final class ConfigReport {
                         new DataDirectory(settings.dataDir),
                         new Binaries(() -> settings),
                         new CommandRunner());
-        Map<MemberRole, ConfigTrialResult> all = trials.check(settings, candidatePrograms.version(), cluster);
-        ConfigTrialResult own = Objects.requireNonNull(all.get(role.isPrimary() ? MemberRole.PRIMARY : role));
+        Map<MemberRole, ConfigTrialResult> all =
+                trials.check(settings, candidatePrograms.version(), cluster);
+        ConfigTrialResult own =
+                Objects.requireNonNull(all.get(role.isPrimary() ? MemberRole.PRIMARY : role));
         List<String> rejected = new ArrayList<>(errorMessages(all.values()));
         List<String> known = new ArrayList<>(errorMessages(trials.verdicts()));
         List<String> warnings =
@@ -154,7 +156,9 @@ final class ConfigReport {
         }
         rejected.addAll(harmfulSettings(cluster, own.accepted()));
         ServerConfig present =
-                Optional.ofNullable(trials.verdict(role)).map(ConfigTrialResult::accepted).orElse(null);
+                Optional.ofNullable(trials.verdict(role))
+                        .map(ConfigTrialResult::accepted)
+                        .orElse(null);
         if (present != null) {
             known.addAll(harmfulSettings(cluster, present));
         }

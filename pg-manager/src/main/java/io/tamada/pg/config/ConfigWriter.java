@@ -80,8 +80,10 @@ final class ConfigWriter {
             removeSyncOverride();
         }
         markForReload(
-                fileWriter.writeConf(parameters, config.customConf(), recovery, rendered.version()));
-        state.recordPrimaryConninfo(recovery == null ? null : recovery.parameters().get("primary_conninfo"));
+                fileWriter.writeConf(
+                        parameters, config.customConf(), recovery, rendered.version()));
+        state.recordPrimaryConninfo(
+                recovery == null ? null : recovery.parameters().get("primary_conninfo"));
         markForReload(fileWriter.writeHba(config.hba(), parameters));
         markForReload(fileWriter.writeIdent(config.ident(), parameters));
         writeHosts(rendered);
@@ -105,7 +107,8 @@ final class ConfigWriter {
         RenderedConfig before = written;
         if (ServerConfig.hasHostsFile(rendered.version())) {
             markForReload(
-                    fileWriter.writeHosts(rendered.choice().config().hosts(), rendered.parameters()));
+                    fileWriter.writeHosts(
+                            rendered.choice().config().hosts(), rendered.parameters()));
         } else if (hasHostsSetting(rendered) && (before == null || !hasHostsSetting(before))) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -122,7 +125,8 @@ final class ConfigWriter {
     /// removes the recovery settings from `postgresql.auto.conf`.
     ///
     /// @param recovery null for a primary
-    void writeRecoverySignals(@Nullable RecoverySettings recovery, boolean standby, PgVersion version)
+    void writeRecoverySignals(
+            @Nullable RecoverySettings recovery, boolean standby, PgVersion version)
             throws IOException {
         markForReload(
                 recovery != null && new AutoConf(instance.data()).setsAny(RecoverySettings.NAMES));

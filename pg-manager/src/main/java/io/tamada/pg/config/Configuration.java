@@ -119,9 +119,11 @@ public final class Configuration implements AutoCloseable {
         lastGood = new LastGoodConfig(instance);
         trials = new Trials(background, instance, lastGood::inForce, this::trialEnded);
         report = new ConfigReport(trials, lastGood, running, instance.programs(), role);
-        SynchronousNamesSetting sync = new SynchronousNamesSetting(instance, ordered, running, bootstrapping);
+        SynchronousNamesSetting sync =
+                new SynchronousNamesSetting(instance, ordered, running, bootstrapping);
         renderer = new ConfigRenderer(instance, ordered, trials, lastGood, sync, report);
-        ReplicationLoginChange login = new ReplicationLoginChange(background, instance, sql, running, this::rewriteSoon);
+        ReplicationLoginChange login =
+                new ReplicationLoginChange(background, instance, sql, running, this::rewriteSoon);
         standby = new StandbySettings(instance, role, trials, login);
         commitGuard = new UnconfirmedCommitGuard(instance);
         writer = new ConfigWriter(instance, sql, state);
@@ -137,7 +139,8 @@ public final class Configuration implements AutoCloseable {
 
     // Starts.
 
-    /// One attempt to start the server. It calls [#writeForStart] or [#writeKeepingRecoverySettings].
+    /// One attempt to start the server. It calls [#writeForStart] or
+    /// [#writeKeepingRecoverySettings].
     public interface Start {
         TaskResult attempt() throws InterruptedException;
     }
@@ -515,7 +518,8 @@ public final class Configuration implements AutoCloseable {
                     callbacks.reloaded(written.role());
                 }
             }
-            Map<String, PendingRestart.Change> reasons = new TreeMap<>(differingParameters().reasons());
+            Map<String, PendingRestart.Change> reasons =
+                    new TreeMap<>(differingParameters().reasons());
             RecoverySettings recovery = written.recovery();
             if (recovery != null && role.upstream() != null) {
                 reasons.putAll(running.pending(recovery).reasons());

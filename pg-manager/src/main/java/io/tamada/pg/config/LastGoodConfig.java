@@ -62,7 +62,9 @@ final class LastGoodConfig {
             return now.config();
         }
         ServerConfig written = instance.files().readConfig();
-        return unrestorable == null ? written : written.with(unrestorable.settings(), unrestorable.failed());
+        return unrestorable == null
+                ? written
+                : written.with(unrestorable.settings(), unrestorable.failed());
     }
 
     @Nullable Selection installed() {

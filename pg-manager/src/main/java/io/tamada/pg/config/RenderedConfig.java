@@ -18,6 +18,7 @@ record RenderedConfig(
         boolean keepsWal) {
 
     RenderedConfig withoutHotStandby() {
-        return new RenderedConfig(settings, version, choice, parameters.withoutHotStandby(), keepsWal);
+        return new RenderedConfig(
+                settings, version, choice, parameters.withoutHotStandby(), keepsWal);
     }
 }

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// A change of `primary_conninfo` ends the stream. New login settings for the same upstream are
 /// therefore installed only after a test login has succeeded, or when the stream has ended anyway.
 final class ReplicationLoginChange {
-    private static final System.Logger LOG = System.getLogger(ReplicationLoginChange.class.getName());
+    private static final System.Logger LOG =
+            System.getLogger(ReplicationLoginChange.class.getName());
     private static final String CONNINFO = "primary_conninfo";
 
     /// The parts of the connection string that identify the stream. The other parts are login

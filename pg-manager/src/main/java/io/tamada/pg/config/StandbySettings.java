@@ -18,7 +18,8 @@ final class StandbySettings {
     private final Trials trials;
     private final ReplicationLoginChange login;
 
-    StandbySettings(PgInstance instance, ServerRole role, Trials trials, ReplicationLoginChange login) {
+    StandbySettings(
+            PgInstance instance, ServerRole role, Trials trials, ReplicationLoginChange login) {
         this.instance = instance;
         this.role = role;
         this.trials = trials;

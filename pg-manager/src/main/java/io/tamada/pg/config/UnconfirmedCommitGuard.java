@@ -37,7 +37,9 @@ final class UnconfirmedCommitGuard {
     /// @param upstream null if the upstream in the files is kept
     /// @param control null if it could not be read
     void beforeStart(
-            RenderedConfig content, @Nullable Upstream upstream, ControlFile.@Nullable ControlFileContent control)
+            RenderedConfig content,
+            @Nullable Upstream upstream,
+            ControlFile.@Nullable ControlFileContent control)
             throws IOException, InterruptedException {
         blockUnnecessary = false;
         boolean wasPrimary = control == null || control.control().state().wasPrimary();

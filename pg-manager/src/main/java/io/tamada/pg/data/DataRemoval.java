@@ -247,7 +247,8 @@ final class DataRemoval {
 
     /// Moves entries of a directory to `NAME.kept`, `NAME.kept.2` and so on, and returns that
     /// directory.
-    static Path moveToKeptDirectory(Path directory, List<Path> entries, Path name) throws IOException {
+    static Path moveToKeptDirectory(Path directory, List<Path> entries, Path name)
+            throws IOException {
         Path aside = moveEntries(name, entries, SideFile.IN_THE_WAY);
         LOG.log(
                 System.Logger.Level.WARNING,

@@ -142,10 +142,12 @@ public final class DataReplacement {
         checked.add(tablespaces);
         startInPlace();
         store.deleteContent(intent, checked, why);
-        emptyTablespaces = emptyOnes(Stream.concat(tablespaces.stream(), intent.tablespaceLinks().stream()));
+        emptyTablespaces =
+                emptyOnes(Stream.concat(tablespaces.stream(), intent.tablespaceLinks().stream()));
         intent =
                 intent.covering(
-                        emptyOnes(Stream.concat(wal.stream(), intent.walLinks().stream())), emptyTablespaces);
+                        emptyOnes(Stream.concat(wal.stream(), intent.walLinks().stream())),
+                        emptyTablespaces);
         checked.verify();
         store.begin(intent);
     }

@@ -107,7 +107,8 @@ public final class DataStore {
     public LocalPostgres.@Nullable NoData noDataResult() {
         DataState state = state();
         if (data.hasData()
-                && !(state instanceof DataState.Filling || state instanceof DataState.UnverifiedCluster)) {
+                && !(state instanceof DataState.Filling
+                        || state instanceof DataState.UnverifiedCluster)) {
             return null;
         }
         creation.seenEmpty();
@@ -640,7 +641,8 @@ public final class DataStore {
     /// restores this host's certificates and keys. Can be repeated.
     ///
     /// @param former the position at which each timeline of the data began, before the rewind
-    public void cleanUpAfterRewind(Map<Timeline, Lsn> former) throws IOException, InterruptedException {
+    public void cleanUpAfterRewind(Map<Timeline, Lsn> former)
+            throws IOException, InterruptedException {
         if (!data.version().atLeast(110_000)) {
             // Before PostgreSQL 11, pg_rewind copies the source's slots, which would retain WAL
             // forever.

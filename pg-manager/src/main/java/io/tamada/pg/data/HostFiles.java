@@ -179,7 +179,8 @@ final class HostFiles {
     private void setAsideIfOutdated() throws IOException {
         Path place = savedDirectory();
         if (place != null && modified(data.file("postmaster.opts")) > modified(place)) {
-            Path aside = DataRemoval.moveToKeptDirectory(place, DataDirectory.entries(place), place);
+            Path aside =
+                    DataRemoval.moveToKeptDirectory(place, DataDirectory.entries(place), place);
             Files.delete(place);
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -266,7 +267,8 @@ final class HostFiles {
                 mode.addAll(OWNER);
                 DurableFiles.createDirectories(to, mode);
             }
-            FileTrees.forEachEntry(from, entry -> copy(entry, to.resolve(entry.getFileName()), skipped));
+            FileTrees.forEachEntry(
+                    from, entry -> copy(entry, to.resolve(entry.getFileName()), skipped));
             return;
         }
         boolean link = Files.isSymbolicLink(from);

@@ -54,7 +54,9 @@ final class IntentFile {
     /// not finish.
     List<Path> legacyTablespaces() throws IOException {
         Path note = SideFile.OLD_INTENT.of(data.root());
-        return Files.exists(note) ? InputReader.stored(note).lines().map(Path::of).toList() : List.of();
+        return Files.exists(note)
+                ? InputReader.stored(note).lines().map(Path::of).toList()
+                : List.of();
     }
 
     void forgetLegacyTablespaces() throws IOException {
@@ -153,9 +155,9 @@ final class IntentFile {
         }
     }
 
-    /// Returns the note that [#recordMethodStart] has left; null for none. The note is ignored if a volume
-    /// with this member's own data was mounted afterwards, because that data is not the method's
-    /// result.
+    /// Returns the note that [#recordMethodStart] has left; null for none. The note is ignored if a
+    /// volume with this member's own data was mounted afterwards, because that data is not the
+    /// method's result.
     @Nullable Path unfinishedMethod() {
         for (Path file : places(SideFile.METHOD_NOTE)) {
             try {

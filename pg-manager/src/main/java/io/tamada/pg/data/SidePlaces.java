@@ -82,7 +82,8 @@ public record SidePlaces(DataDirectory data, List<Path> all) {
                 .toList();
     }
 
-    /// Tries each location of [#survivingRepair], and returns the first at which the writer succeeds.
+    /// Tries each location of [#survivingRepair], and returns the first at which the writer
+    /// succeeds.
     ///
     /// @throws IOException if the writer fails everywhere; the message has the error of each
     ///   location

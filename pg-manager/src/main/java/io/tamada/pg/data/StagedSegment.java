@@ -30,8 +30,8 @@ public final class StagedSegment {
 
     /// Installs a segment and marks it as archived, because the archive must get the leader's own
     /// file or none.
-    public static <E extends Exception> void install(Path wal, String name, SegmentWriter<E> content)
-            throws IOException, E {
+    public static <E extends Exception> void install(
+            Path wal, String name, SegmentWriter<E> content) throws IOException, E {
         Path staged = SideFile.STAGED_SEGMENT.of(wal);
         content.write(staged);
         WalQueue queue = new WalQueue(wal);

@@ -5,8 +5,8 @@ import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.file.Files;
 
-/// Reads `backup_label` to find out whether the data is a base backup. PostgreSQL renames the file when it first starts
-/// on that data.
+/// Reads `backup_label` to find out whether the data is a base backup. PostgreSQL renames the file
+/// when it first starts on that data.
 public final class BackupLabel {
 
     private BackupLabel() {}
@@ -23,8 +23,8 @@ public final class BackupLabel {
         }
     }
 
-    /// Whether the data is a base backup that the agent has not restored or started itself. Its files then describe the
-    /// original cluster, which may still be running.
+    /// Whether the data is a base backup that the agent has not restored or started itself. Its
+    /// files then describe the original cluster, which may still be running.
     public static boolean isRestoredByUser(DataDirectory data) {
         return isBackup(data) && !Files.exists(SideFile.COPY_MARK.of(data.root()));
     }

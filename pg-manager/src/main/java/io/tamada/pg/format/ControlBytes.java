@@ -10,17 +10,20 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes the control file during the shutdown of a primary, so that `pg_controldata` need not run while clients wait.
+/// Decodes the control file during the shutdown of a primary, so that `pg_controldata` need not run
+/// while clients wait.
 ///
-/// It does not rely on a fixed layout. It starts from bytes that `pg_controldata` has already decoded, and accepts new
-/// ones only if their checksum is valid and nothing has changed but the state and the checkpoint. Without such bytes,
-/// it decodes only a completed shutdown, whose values confirm the layout.
+/// It does not rely on a fixed layout. It starts from bytes that `pg_controldata` has already
+/// decoded, and accepts new ones only if their checksum is valid and nothing has changed but the
+/// state and the checkpoint. Without such bytes, it decodes only a completed shutdown, whose values
+/// confirm the layout.
 final class ControlBytes {
 
     private static final int STATE = 16;
     private static final int CHECKPOINT = 32;
 
-    /// The offset at which the copy of the checkpoint record and the unlogged LSN have ended in every version.
+    /// The offset at which the copy of the checkpoint record and the unlogged LSN have ended in
+    /// every version.
     private static final int CHECKPOINT_COPY_END = 136;
 
     private static final int SHUT_DOWN = 1;
@@ -47,7 +50,9 @@ final class ControlBytes {
                 || known.getLong(CHECKPOINT) != control.checkpoint().value()) {
             return null;
         }
-        for (int at = CHECKPOINT_COPY_END; at + Integer.BYTES <= known.limit(); at += Integer.BYTES) {
+        for (int at = CHECKPOINT_COPY_END;
+                at + Integer.BYTES <= known.limit();
+                at += Integer.BYTES) {
             if (hasChecksumAt(known, at)) {
                 return new ControlBytes(known, control, at);
             }
@@ -55,9 +60,9 @@ final class ControlBytes {
         return null;
     }
 
-    /// Decodes the control file of a primary that has shut down, without the positions of its shutdown record; null if
-    /// the bytes are anything else. The layout is confirmed by the fact that a shutdown checkpoint is its own REDO
-    /// location.
+    /// Decodes the control file of a primary that has shut down, without the positions of its
+    /// shutdown record; null if the bytes are anything else. The layout is confirmed by the fact
+    /// that a shutdown checkpoint is its own REDO location.
     ///
     /// The data counts as rewindable, because `pg_rewind` checks that itself.
     static @Nullable ControlData ofShutdown(ByteBuffer bytes) {
@@ -82,7 +87,9 @@ final class ControlBytes {
     static boolean hasChecksum(ByteBuffer bytes) {
         ByteBuffer ordered = bytes.duplicate().order(ByteOrder.nativeOrder());
         return IntStream.iterate(
-                        CHECKPOINT_COPY_END, at -> at + Integer.BYTES <= ordered.limit(), at -> at + Integer.BYTES)
+                        CHECKPOINT_COPY_END,
+                        at -> at + Integer.BYTES <= ordered.limit(),
+                        at -> at + Integer.BYTES)
                 .anyMatch(at -> hasChecksumAt(ordered, at));
     }
 
@@ -92,8 +99,8 @@ final class ControlBytes {
         return (int) sum.getValue() == bytes.getInt(at);
     }
 
-    /// Decodes the control file of the same primary during or after its shutdown, without the positions of its shutdown
-    /// record; null if the bytes are anything else.
+    /// Decodes the control file of the same primary during or after its shutdown, without the
+    /// positions of its shutdown record; null if the bytes are anything else.
     @Nullable ControlData atShutdown(ByteBuffer bytes) {
         ByteBuffer now = bytes.duplicate().order(ByteOrder.nativeOrder());
         if (now.limit() != known.limit()

@@ -53,14 +53,16 @@ public final class ControlFile {
 
     private record Run(ByteBuffer bytes, FutureTask<@Nullable ControlFileContent> result) {}
 
-    /// A cached result with the path of the `pg_controldata` that produced it. The program of another version prints
-    /// wrong values, so the result is valid only while the path stays the same.
+    /// A cached result with the path of the `pg_controldata` that produced it. The program of
+    /// another version prints wrong values, so the result is valid only while the path stays the
+    /// same.
     private record CachedOutput(String program, ControlFileContent read) {}
 
     private record Decoded(ByteBuffer bytes, ControlData control) {}
 
     /// @param values the output lines by label, without the prefix `Current `
-    public record ControlFileContent(ByteBuffer bytes, Map<String, String> values, ControlData control) {
+    public record ControlFileContent(
+            ByteBuffer bytes, Map<String, String> values, ControlData control) {
 
         public long segmentSize() {
             return ControlFile.segmentSize(values);
@@ -104,9 +106,11 @@ public final class ControlFile {
             ControlFileContent read = readAll(atMost);
             return read == null ? null : read.control();
         } catch (IOException e) {
-            // Decode the bytes directly. Without the end of the WAL, no member could verify that the next primary has
+            // Decode the bytes directly. Without the end of the WAL, no member could verify that
+            // the next primary has
             // all commits.
-            ControlData shut = shutdownExpected && bytes != null ? ControlBytes.ofShutdown(bytes) : null;
+            ControlData shut =
+                    shutdownExpected && bytes != null ? ControlBytes.ofShutdown(bytes) : null;
             long segmentSize = shut == null ? 0 : data.segmentSize();
             if (shut == null || segmentSize == 0) {
                 throw e;
@@ -115,8 +119,8 @@ public final class ControlFile {
         }
     }
 
-    /// Returns the content; null if it cannot be read in time, or if the file is missing or damaged. This suits a
-    /// caller that asks again later.
+    /// Returns the content; null if it cannot be read in time, or if the file is missing or
+    /// damaged. This suits a caller that asks again later.
     public @Nullable ControlData ifKnown(Duration atMost) throws InterruptedException {
         try {
             return read(atMost);
@@ -144,14 +148,15 @@ public final class ControlFile {
         return binaries.path("pg_controldata");
     }
 
-    /// Prepares for the shutdown of a primary, so that the control file can then be read without running
-    /// `pg_controldata`.
+    /// Prepares for the shutdown of a primary, so that the control file can then be read without
+    /// running `pg_controldata`.
     public void expectShutdown(Duration atMost) throws InterruptedException {
         shutdownExpected = true;
         ControlFileContent read = recent(atMost);
         beforeShutdown = read == null ? null : ControlBytes.ofPrimary(read.bytes(), read.control());
         if (read != null && beforeShutdown != null) {
-            // Read the last checkpoint record once, so that this code is loaded before clients wait for it.
+            // Read the last checkpoint record once, so that this code is loaded before clients wait
+            // for it.
             var _ =
                     RecordHeader.read(
                             data.walDirectory(),
@@ -166,7 +171,8 @@ public final class ControlFile {
     }
 
     /// Like [#read], with all values.
-    public @Nullable ControlFileContent readAll(Duration atMost) throws IOException, InterruptedException {
+    public @Nullable ControlFileContent readAll(Duration atMost)
+            throws IOException, InterruptedException {
         long end = System.nanoTime() + atMost.toNanos();
         while (true) {
             ByteBuffer bytes = bytes(data);
@@ -179,7 +185,8 @@ public final class ControlFile {
             }
             Run run = runFor(bytes);
             try {
-                ControlFileContent read = run.result().get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+                ControlFileContent read =
+                        run.result().get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
                 if (run.bytes().equals(bytes)) {
                     return read;
                 }
@@ -191,8 +198,8 @@ public final class ControlFile {
         }
     }
 
-    /// Returns the current run of `pg_controldata`, or starts one. A run continues after its caller has timed out, so
-    /// that the next caller gets the result.
+    /// Returns the current run of `pg_controldata`, or starts one. A run continues after its caller
+    /// has timed out, so that the next caller gets the result.
     private synchronized Run runFor(ByteBuffer bytes) {
         Run run = running;
         if (run == null || run.result().isDone()) {
@@ -203,9 +210,10 @@ public final class ControlFile {
         return run;
     }
 
-    /// Runs `pg_controldata`. Returns null only if the checksum shows that the file is damaged, because the program
-    /// fails in the same way for many other reasons.
-    private @Nullable ControlFileContent runControlData(ByteBuffer bytes) throws IOException, InterruptedException {
+    /// Runs `pg_controldata`. Returns null only if the checksum shows that the file is damaged,
+    /// because the program fails in the same way for many other reasons.
+    private @Nullable ControlFileContent runControlData(ByteBuffer bytes)
+            throws IOException, InterruptedException {
         String program = program();
         CommandResult result = describe(runner, program, data.root());
         Map<String, String> values = parse(result.out());
@@ -219,7 +227,9 @@ public final class ControlFile {
                             ? "the output of pg_controldata is incomplete"
                             : result.problem("pg_controldata"));
         }
-        ControlFileContent read = new ControlFileContent(bytes, values, withShutdown(plain, segmentSize(values), TOOL_TIMEOUT));
+        ControlFileContent read =
+                new ControlFileContent(
+                        bytes, values, withShutdown(plain, segmentSize(values), TOOL_TIMEOUT));
         cachedOutput = new CachedOutput(program, read);
         return read;
     }

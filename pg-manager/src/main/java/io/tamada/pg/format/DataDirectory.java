@@ -36,8 +36,8 @@ public final class DataDirectory {
     /// The manifest of a base backup, until `pg_basebackup` has finished.
     public static final String UNFINISHED_MANIFEST = "backup_manifest.tmp";
 
-    /// The files that PostgreSQL and its tools write for a single run of a server, a single backup or a single
-    /// recovery.
+    /// The files that PostgreSQL and its tools write for a single run of a server, a single backup
+    /// or a single recovery.
     private static final Set<String> TRANSIENT_FILES =
             Set.of(
                     "backup_label",
@@ -143,8 +143,8 @@ public final class DataDirectory {
         return names;
     }
 
-    /// Returns the entries of a directory without `lost+found`; none if it is missing. Do not use it for a directory
-    /// that grows with the data.
+    /// Returns the entries of a directory without `lost+found`; none if it is missing. Do not use
+    /// it for a directory that grows with the data.
     public static List<Path> entries(Path directory) throws IOException {
         if (Files.notExists(directory)) {
             return List.of();
@@ -198,13 +198,14 @@ public final class DataDirectory {
     /// Returns the entries that neither PostgreSQL nor the agent creates. A directory with such
     /// files and no cluster is not replaced, because `data_dir` may be wrong.
     public List<Path> foreignEntries() throws IOException {
-        return names(root, name -> !belongsToPostgres(name) && SideFile.ofEntry(name) == null).stream()
+        return names(root, name -> !belongsToPostgres(name) && SideFile.ofEntry(name) == null)
+                .stream()
                 .map(this::file)
                 .toList();
     }
 
-    /// Whether an entry of a data directory is valid only for a single run of a server, or for a single backup or
-    /// recovery.
+    /// Whether an entry of a data directory is valid only for a single run of a server, or for a
+    /// single backup or recovery.
     public static boolean isTransient(String name) {
         return TRANSIENT_FILES.contains(name)
                 || Stream.of("backup_label", "backup_manifest", "tablespace_map", ".s.PGSQL")
@@ -232,7 +233,8 @@ public final class DataDirectory {
         }
     }
 
-    /// Returns `pg_wal`, or `pg_xlog` before PostgreSQL 10. Do not keep a result from before the data exists.
+    /// Returns `pg_wal`, or `pg_xlog` before PostgreSQL 10. Do not keep a result from before the
+    /// data exists.
     public Path walDirectory() {
         Path old = file("pg_xlog");
         return Files.isDirectory(old) ? old : file("pg_wal");
@@ -253,8 +255,8 @@ public final class DataDirectory {
                 .map(walDirectory()::resolve);
     }
 
-    /// Returns the segments that have a file, in the order of their names. This includes preallocated and recycled
-    /// files; see [WalSegment#hasWalIn].
+    /// Returns the segments that have a file, in the order of their names. This includes
+    /// preallocated and recycled files; see [WalSegment#hasWalIn].
     public List<WalSegment> segments(long size) throws IOException {
         return Files.isDirectory(walDirectory())
                 ? names(walDirectory(), _ -> true).stream()
@@ -300,8 +302,8 @@ public final class DataDirectory {
         return written == null ? null : written.effective();
     }
 
-    /// Parses a timeline history file. Each line has the parent timeline, the switch position and a reason, separated
-    /// by tabs; `#` begins a comment.
+    /// Parses a timeline history file. Each line has the parent timeline, the switch position and a
+    /// reason, separated by tabs; `#` begins a comment.
     public static TimelineHistory parseHistory(String text) {
         List<TimelineHistory.Switch> switches = new ArrayList<>();
         for (String line : text.lines().toList()) {

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Runs PostgreSQL's binaries to find out their version, their parameters, and whether they can run on a data
-/// directory.
+/// Runs PostgreSQL's binaries to find out their version, their parameters, and whether they can run
+/// on a data directory.
 public final class Programs {
 
     private final DataDirectory data;
@@ -70,14 +70,16 @@ public final class Programs {
         return Optional.empty();
     }
 
-    /// Returns why a server that is stopped now could not be started again; empty if `postgres` can be run.
+    /// Returns why a server that is stopped now could not be started again; empty if `postgres` can
+    /// be run.
     public Optional<Finding> checkCanRun() throws InterruptedException {
         Optional<Finding> missing = binaries.missing("postgres");
         if (missing.isPresent()) {
             return missing;
         }
         CommandResult result =
-                runner.run(Command.of(binaries.path("postgres"), "--version"), Binaries.SHORT_TIMEOUT);
+                runner.run(
+                        Command.of(binaries.path("postgres"), "--version"), Binaries.SHORT_TIMEOUT);
         return result.isInconclusive()
                 ? Optional.of(AlarmCode.START_FAILED.finding(result.problem("postgres"), ""))
                 : Optional.empty();

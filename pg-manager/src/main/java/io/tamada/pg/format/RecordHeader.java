@@ -25,8 +25,8 @@ record RecordHeader(Lsn previous, boolean isShutdownCheckpoint, boolean isSwitch
     private static final int CHECKPOINT_SHUTDOWN = 0x00;
     private static final int SWITCH = 0x40;
 
-    /// Returns null unless a record with a valid checksum starts at the position. A record that continues on the next
-    /// page also gives null.
+    /// Returns null unless a record with a valid checksum starts at the position. A record that
+    /// continues on the next page also gives null.
     static @Nullable RecordHeader read(Path wal, Timeline timeline, Lsn at, long segmentSize) {
         ByteBuffer bytes = ByteBuffer.allocate(RECORD_BYTES_MAX).order(ByteOrder.nativeOrder());
         try (FileChannel file =

@@ -3,8 +3,9 @@ package io.tamada.pg.format;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Selects the messages that are safe to publish from the output of a PostgreSQL program. The user's commands that it
-/// runs, such as `restore_command`, write to the same stream and may print secrets.
+/// Selects the messages that are safe to publish from the output of a PostgreSQL program. The
+/// user's commands that it runs, such as `restore_command`, write to the same stream and may print
+/// secrets.
 public final class ServerMessages {
     /// The server puts two spaces after the severity, in every language. Other messages begin with
     /// the program's name, or come from the dynamic linker or the shell that starts it.
@@ -15,7 +16,8 @@ public final class ServerMessages {
     /// The server quotes a command that has failed.
     private static final Pattern COMMAND = Pattern.compile("(command)(?: [\"«»].*[\"«»]| was: .*)");
 
-    /// The server quotes the token at which it fails to parse a line, which may be part of a password.
+    /// The server quotes the token at which it fails to parse a line, which may be part of a
+    /// password.
     private static final Pattern WORD =
             Pattern.compile(
                     "(name=value format|authentication option name|RADIUS secret list|LDAP URL):? .*|, near token .*");

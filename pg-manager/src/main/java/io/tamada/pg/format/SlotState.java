@@ -36,8 +36,8 @@ public final class SlotState {
         return Lsn.of(ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong(RESTART_LSN));
     }
 
-    /// Returns the state with the flag `synced` cleared. A slot keeps that flag through a promotion, and a standby
-    /// refuses to advance or drop such a slot.
+    /// Returns the state with the flag `synced` cleared. A slot keeps that flag through a
+    /// promotion, and a standby refuses to advance or drop such a slot.
     public SlotState notSynced(String plugin) throws IOException {
         // The flag follows the plugin's name, whose offset depends on the platform.
         int name = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf(plugin + "\0");

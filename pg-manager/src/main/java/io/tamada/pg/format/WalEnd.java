@@ -46,7 +46,8 @@ public final class WalEnd {
     /// Returns the end of the last complete record.
     ///
     /// @param known a position that the WAL is known to reach
-    /// @return null if no record is found in the segment of that position, the one before or a later one
+    /// @return null if no record is found in the segment of that position, the one before or a
+    ///   later one
     public @Nullable Lsn after(Lsn known) throws IOException {
         long first = known.value() / segmentSize;
         long last = first;
@@ -62,8 +63,8 @@ public final class WalEnd {
         return null;
     }
 
-    /// Like [#after], but includes the full pages of an incomplete last record. A primary may have flushed and sent
-    /// those.
+    /// Like [#after], but includes the full pages of an incomplete last record. A primary may have
+    /// flushed and sent those.
     public @Nullable Lsn writtenAfter(Lsn known) throws IOException {
         Lsn end = after(known);
         return end == null ? null : Lsn.max(end, Lsn.of(at - at % page.capacity()));
@@ -104,7 +105,8 @@ public final class WalEnd {
             CRC32C sum = new CRC32C();
             boolean valid =
                     read(RecordHeader.BYTES, false, header::put)
-                            && isPlausibleLink(header.getLong(RecordHeader.PREVIOUS), previous, start)
+                            && isPlausibleLink(
+                                    header.getLong(RecordHeader.PREVIOUS), previous, start)
                             && header.getInt(0) >= RecordHeader.BYTES
                             && read(header.getInt(0) - RecordHeader.BYTES, true, sum::update);
             if (!valid && isAborted(start)) {
@@ -126,18 +128,18 @@ public final class WalEnd {
         return scan;
     }
 
-    /// Whether the record at `start` was aborted: a primary crashed in the middle of it, and later wrote other records
-    /// in place of its rest.
+    /// Whether the record at `start` was aborted: a primary crashed in the middle of it, and later
+    /// wrote other records in place of its rest.
     private boolean isAborted(long start) throws IOException {
         return at > start && at % page.capacity() == 0 && load(at) && hasFlag(ABORTS_RECORD);
     }
 
     /// Whether a record's link to its predecessor (`xl_prev`) is plausible.
     ///
-    /// The rest of the last page in a recycled file holds valid records from at least one segment earlier, which must
-    /// be rejected. A predecessor that is larger than a segment begins that early too, but it ends here; its start may
-    /// be on another timeline. The link also skips an aborted record, of any size. The first record that `initdb`
-    /// writes has no link.
+    /// The rest of the last page in a recycled file holds valid records from at least one segment
+    /// earlier, which must be rejected. A predecessor that is larger than a segment begins that
+    /// early too, but it ends here; its start may be on another timeline. The link also skips an
+    /// aborted record, of any size. The first record that `initdb` writes has no link.
     private boolean isPlausibleLink(long link, long previous, long start) throws IOException {
         if (link == 0 && start == segmentSize + LONG_PAGE_HEADER) {
             return true;

@@ -31,8 +31,8 @@ public record WalQueue(Path directory) {
         return statuses().resolve(name + READY);
     }
 
-    /// Returns the files that are waiting to be archived. History files come first, because a recovery ends on the
-    /// previous timeline without them.
+    /// Returns the files that are waiting to be archived. History files come first, because a
+    /// recovery ends on the previous timeline without them.
     public List<String> waiting() throws IOException {
         if (!Files.isDirectory(statuses()) || !Files.isReadable(statuses())) {
             return List.of();

@@ -50,8 +50,8 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
         return new WalSegment(timeline, end(), size);
     }
 
-    /// Returns the last of the consecutive segments after this one that have a file in the directory; this segment if
-    /// there is none.
+    /// Returns the last of the consecutive segments after this one that have a file in the
+    /// directory; this segment if there is none.
     ///
     /// @param limit the result starts before this position; null for no limit
     public WalSegment lastIn(Path directory, @Nullable Lsn limit) {
@@ -68,7 +68,8 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
         return Long.toUnsignedString(read(directory, SYSTEM_ID));
     }
 
-    /// Whether the directory has this segment and WAL has been written to it, unlike a preallocated or recycled file.
+    /// Whether the directory has this segment and WAL has been written to it, unlike a preallocated
+    /// or recycled file.
     public boolean hasWalIn(Path directory) throws IOException {
         try {
             return hasPageIn(directory, 0);

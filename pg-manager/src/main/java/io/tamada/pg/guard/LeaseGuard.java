@@ -84,8 +84,8 @@ public final class LeaseGuard implements Watchdog {
         return guard;
     }
 
-    /// Starts and stops a guard without a server, to find out whether [#start] would succeed. The guard of a running
-    /// agent is not affected.
+    /// Starts and stops a guard without a server, to find out whether [#start] would succeed. The
+    /// guard of a running agent is not affected.
     ///
     /// @return why it would fail; null otherwise, as for [#failure]
     public static @Nullable String trial(Path dataDirectory, TimeSource time)
@@ -96,8 +96,8 @@ public final class LeaseGuard implements Watchdog {
         }
     }
 
-    /// Checks that a state file left by an earlier guard belongs to this user. The check is skipped unless this process
-    /// runs as the agent's user.
+    /// Checks that a state file left by an earlier guard belongs to this user. The check is skipped
+    /// unless this process runs as the agent's user.
     private static @Nullable String foreignFile(Path dataDirectory) {
         Path path = RuntimeFiles.lease(dataDirectory);
         try {
@@ -281,7 +281,9 @@ public final class LeaseGuard implements Watchdog {
     @Override
     public synchronized @Nullable Long inheritedUntilNanos() {
         GuardFile published = file;
-        return published != null && published.last().armed() ? published.last().shutdownAtNanos() : null;
+        return published != null && published.last().armed()
+                ? published.last().shutdownAtNanos()
+                : null;
     }
 
     private void publish() {

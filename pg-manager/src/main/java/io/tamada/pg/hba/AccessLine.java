@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 
 /// An entry of `pg_hba.conf` or `pg_ident.conf`, split as PostgreSQL's `hba.c` splits it.
 ///
-/// Every quantifier in the patterns is possessive, because other kinds use stack space for each repetition.
+/// Every quantifier in the patterns is possessive, because other kinds use stack space for each
+/// repetition.
 ///
 /// @param code the text before the comment, without white space around it; never empty
 /// @param comment the text from `#` on; empty if there is none
@@ -80,7 +81,8 @@ public record AccessLine(String code, String comment) {
             text.append(text.isEmpty() ? "" : " ").append(code, part.start(), part.end());
         }
         String line = comment.isEmpty() ? text.toString() : text + " " + comment.strip();
-        // White space after this backslash kept it from continuing the line. An empty comment does the same.
+        // White space after this backslash kept it from continuing the line. An empty comment does
+        // the same.
         return line.endsWith("\\") ? line + " #" : line;
     }
 }

@@ -170,7 +170,9 @@ public record HbaRules(List<Rule> rules) {
                                                 word.startsWith("+")
                                                         ? Match.MAYBE
                                                         : name(word, user)));
-        return socket || match == Match.NO ? match : match.and(HbaAddress.matchHost(fields.get(3), host));
+        return socket || match == Match.NO
+                ? match
+                : match.and(HbaAddress.matchHost(fields.get(3), host));
     }
 
     private static Match any(String list, Function<String, Match> test) {

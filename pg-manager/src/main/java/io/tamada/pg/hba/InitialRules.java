@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 /// @param ident the lines to add to `pg_ident.conf`
 public record InitialRules(List<String> hba, List<String> ident) {
 
-    /// Marks the agent's rule in a cluster whose superuser has no password. The mark is in the file, so that every
-    /// clone gets it, and it disappears when the user replaces the rules.
+    /// Marks the agent's rule in a cluster whose superuser has no password. The mark is in the
+    /// file, so that every clone gets it, and it disappears when the user replaces the rules.
     private static final String ON_SOCKET = " # the agent, which has no password";
 
     /// Marks a rule that was copied into the configuration, and that the user has not chosen.
@@ -111,7 +111,8 @@ public record InitialRules(List<String> hba, List<String> ident) {
     }
 
     private static boolean trusts(String line) {
-        return HbaRules.of(List.of(line)).rules().stream().anyMatch(InitialRules::isInitdbTrustRule);
+        return HbaRules.of(List.of(line)).rules().stream()
+                .anyMatch(InitialRules::isInitdbTrustRule);
     }
 
     private static boolean isInitdbTrustRule(HbaRules.Rule rule) {

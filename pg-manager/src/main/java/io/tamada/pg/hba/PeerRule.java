@@ -20,15 +20,17 @@ public record PeerRule(String role) {
         return isMapped() ? List.of(mapLine()) : List.of();
     }
 
-    /// Returns the user's lines of `pg_ident.conf`. The agent's mapping is added for as long as an entry of
-    /// `pg_hba.conf` refers to it.
+    /// Returns the user's lines of `pg_ident.conf`. The agent's mapping is added for as long as an
+    /// entry of `pg_hba.conf` refers to it.
     public List<String> withAgentMapping(List<String> ident, List<String> hba) {
         boolean named =
                 AccessLine.in(hba, true).stream()
                         .flatMap(line -> AccessLine.fields(line.code()))
                         .anyMatch(field -> AccessLine.unquoted(field).equals("map=" + MAP));
         // The mapping comes first, because the user's last line may end with a backslash.
-        return named ? Stream.concat(Stream.of(mapLine() + MAPPING_COMMENT), ident.stream()).toList() : ident;
+        return named
+                ? Stream.concat(Stream.of(mapLine() + MAPPING_COMMENT), ident.stream()).toList()
+                : ident;
     }
 
     /// Returns the lines of `pg_ident.conf` without the one that [#withAgentMapping] has added.

@@ -9,14 +9,14 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.ProcessActivity;
 import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.server.ServerProcesses;
+import io.tamada.pg.server.ProcessActivity;
 import io.tamada.pg.server.ProcessUsage;
-import io.tamada.pg.sql.PersistentSession;
+import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.LibpqDefaults;
 import io.tamada.pg.sql.PasswordRefusal;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -238,13 +238,15 @@ final class ConnectionCheck {
                 : ending;
     }
 
-    private static FailedConnection.SincePreviousAttempt since(Sample before, Sample now, ProcessUsage postmaster) {
+    private static FailedConnection.SincePreviousAttempt since(
+            Sample before, Sample now, ProcessUsage postmaster) {
         return new FailedConnection.SincePreviousAttempt(
                 postmaster.isRunnable() || now.postmasterSwitches() != before.postmasterSwitches(),
                 // Activity does not count while a login waits for a lock, because load is then not
                 // the cause.
                 now.activity().workedSince(before.activity())
-                        && now.processes().stream().noneMatch(ServerProcesses::isLoginWaitingForLock),
+                        && now.processes().stream()
+                                .noneMatch(ServerProcesses::isLoginWaitingForLock),
                 now.processes().stream()
                         .anyMatch(p ->
                                 !before.processes().contains(p) && ServerProcesses.isSession(p)),

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param stopped whether the postmaster has been stopped by a signal
 /// @param since what happened since the previous failed attempt; null if this is the first
-public record FailedConnection(ConnectError error, boolean stopped, @Nullable SincePreviousAttempt since) {
+public record FailedConnection(
+        ConnectError error, boolean stopped, @Nullable SincePreviousAttempt since) {
 
     /// How the attempt ended.
     public enum ConnectError {
@@ -46,7 +47,7 @@ public record FailedConnection(ConnectError error, boolean stopped, @Nullable Si
     /// @param worked whether the server's processes have used the CPU or the disk
     /// @param othersConnect whether a new session has appeared
     /// @param authenticating whether a backend is waiting in authentication, or for a lock during
-    ///     its login
+    ///   its login
     public record SincePreviousAttempt(
             boolean alive, boolean worked, boolean othersConnect, boolean authenticating) {}
 
@@ -58,7 +59,7 @@ public record FailedConnection(ConnectError error, boolean stopped, @Nullable Si
     /// Returns the cause of the failure.
     ///
     /// @param answersOverTcp whether the server responds over TCP, as it does after its socket file
-    ///     was deleted
+    ///   was deleted
     /// @return null if another attempt is needed to decide
     public @Nullable Cause cause(boolean answersOverTcp) {
         return switch (error) {

@@ -54,7 +54,8 @@ final class LocalWal {
     /// cannot be read.
     ///
     /// @param position a position that the server has reached; null if it has reported none
-    @Nullable WalSegment nextNeededSegment(ControlFile.ControlFileContent control, @Nullable Lsn position) {
+    @Nullable WalSegment nextNeededSegment(
+            ControlFile.ControlFileContent control, @Nullable Lsn position) {
         long size = control.segmentSize();
         try {
             Lsn from = position == null || position.isZero() ? redo(control) : position;

@@ -120,7 +120,8 @@ final class LocaleCheck implements ServerCheck {
 
     private static @Nullable String libcVersion() throws InterruptedException {
         CommandResult result =
-                new CommandRunner().run(Command.of("getconf", "GNU_LIBC_VERSION"), Binaries.SHORT_TIMEOUT);
+                new CommandRunner()
+                        .run(Command.of("getconf", "GNU_LIBC_VERSION"), Binaries.SHORT_TIMEOUT);
         return result.succeeded() ? result.out().strip() : null;
     }
 

@@ -67,7 +67,8 @@ final class MissingWalDetector {
         }
     }
 
-    /// @param removedSegment the segment that the server needs and its source has removed; null for none
+    /// @param removedSegment the segment that the server needs and its source has removed; null for
+    ///   none
     /// @param delayed whether the server is delaying the replay of WAL that it has
     /// @param error why it cannot stream; null if unknown
     record Diagnosis(@Nullable String removedSegment, boolean delayed, @Nullable String error) {}
@@ -225,7 +226,8 @@ final class MissingWalDetector {
     Diagnosis examine(Source source) {
         String name = null;
         try {
-            ControlFile.ControlFileContent control = instance.control().recent(CONTROL_FILE_TIMEOUT);
+            ControlFile.ControlFileContent control =
+                    instance.control().recent(CONTROL_FILE_TIMEOUT);
             WalSegment segment =
                     control == null || localWal.hasMoreToReplay()
                             ? null
@@ -250,7 +252,8 @@ final class MissingWalDetector {
                     ServerLog.lastReplicationError(
                             ServerLog.file(instance.settings(), instance.data())));
         } catch (SQLException e) {
-            return new Diagnosis(WalStream.isSegmentRemoved(e) ? name : null, false, Sql.problem(e));
+            return new Diagnosis(
+                    WalStream.isSegmentRemoved(e) ? name : null, false, Sql.problem(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new Diagnosis(null, false, null);

@@ -34,7 +34,8 @@ final class PositionProbe {
     /// See [io.tamada.ha.port.PostgresControl#recheck].
     @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by) throws InterruptedException {
         LocalPostgres.Server server = seen.running();
-        if (server == null || !queryLock.tryAcquire(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
+        if (server == null
+                || !queryLock.tryAcquire(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
             return null;
         }
         try {

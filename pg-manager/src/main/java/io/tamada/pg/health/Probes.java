@@ -21,8 +21,8 @@ import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.ConfigFileState;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.PgInstance;
-import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerLifecycle;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.timeline.LocalWalReplay;
 import io.tamada.pg.timeline.TargetTimeline;
@@ -110,7 +110,15 @@ public final class Probes {
         StoppedProbe stopped = new StoppedProbe(instance, store, run, hostFaults);
         state =
                 new ServerStateProbe(
-                        instance, sql, creation, run, role, changes, stopped, stateReader, walDetector);
+                        instance,
+                        sql,
+                        creation,
+                        run,
+                        role,
+                        changes,
+                        stopped,
+                        stateReader,
+                        walDetector);
         closed = new ClosedStandbyProbe(instance, closedStandby, creation, role, fileState);
         ConnectionCheck connections =
                 new ConnectionCheck(background, instance.postmaster(), logins, sql, changes);
@@ -131,7 +139,8 @@ public final class Probes {
                 reported instanceof LocalPostgres.Starting ? closed.probe() : null;
         LocalPostgres seen = target.checked(byFiles == null ? reported : byFiles);
         boolean walGap = target.hasGap(seen);
-        boolean paused = reported instanceof LocalPostgres.Standby standby && standby.replayPaused();
+        boolean paused =
+                reported instanceof LocalPostgres.Standby standby && standby.replayPaused();
         boolean delaysReplay = details.delaysReplay() && !(paused && parameterPause.isInEffect(by));
         if (stateReader.takeReload()) {
             health.reloaded();

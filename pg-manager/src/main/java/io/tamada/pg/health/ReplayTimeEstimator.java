@@ -29,7 +29,7 @@ final class ReplayTimeEstimator {
     /// Records the result of a probe. Not thread-safe.
     ///
     /// @param heldBack whether replay is held back by a delay or a query, which a promotion would
-    ///     end
+    ///   end
     void update(LocalPostgres seen, boolean heldBack, long nowNanos) {
         if (!(seen instanceof LocalPostgres.Standby standby)
                 || heldBack

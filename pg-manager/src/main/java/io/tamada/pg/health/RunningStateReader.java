@@ -39,7 +39,7 @@ final class RunningStateReader {
     /// What the SQL probe shows besides the state of the server.
     ///
     /// @param asynchronousDefaults whether there is a default under which commits may not wait for
-    ///     a standby
+    ///   a standby
     /// @param recoveryConflict whether replay waits for a query
     /// @param delaysReplay whether there is a `recovery_min_apply_delay`
     /// @param bypassesGate whether the standby runs without the [RestoreGate]

@@ -284,7 +284,7 @@ public final class ServerChecks {
     /// Returns which checks completed last time, and their results.
     ///
     /// @param noDefaults whether the last probe found no default that weakens `synchronous_commit`.
-    ///     That result is then published even before the check for it has run
+    ///   That result is then published even before the check for it has run
     public synchronized MemberObservations observations(boolean noDefaults) {
         MemberObservations.Builder all = MemberObservations.builder().stalledStandbys(stalled);
         Set<String> completed = new LinkedHashSet<>();

@@ -49,7 +49,8 @@ final class ServerFactsCheck implements ServerCheck {
     public List<Finding> run(CheckedServer server) throws SQLException {
         ServerSettings settings = server.settings();
         List<String> running =
-                server.sql().call(session -> ServerCondition.firstColumn(session, PRIMARY_SETTINGS));
+                server.sql()
+                        .call(session -> ServerCondition.firstColumn(session, PRIMARY_SETTINGS));
         // A promotion cannot change archive_mode.
         boolean archives =
                 !running.get(0).equals("off")

@@ -8,8 +8,8 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerLifecycle;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.SqlProbe;
 import java.time.Duration;
@@ -116,7 +116,8 @@ final class ServerStateProbe {
         // as stopped only after they are killed.
         orphans = instance.postmaster().hasOrphans();
         if (orphans) {
-            return unknownState(true, "the postmaster has exited, but its children are still running");
+            return unknownState(
+                    true, "the postmaster has exited, but its children are still running");
         }
         run.delayEnded();
         return stopped.probe(crashed, within);
@@ -144,7 +145,8 @@ final class ServerStateProbe {
                 result instanceof SqlProbe.Result.Failed failed && failed.passwordRejected();
         return switch (result) {
             // Before PostgreSQL 10 the PID file does not distinguish starting from stopping.
-            case SqlProbe.Result.NotAcceptingConnections() -> run.isStopRequested() ? stopping(within) : starting(within);
+            case SqlProbe.Result.NotAcceptingConnections() ->
+                    run.isStopRequested() ? stopping(within) : starting(within);
 
             case SqlProbe.Result.Failed(String problem, _) -> unresponsive(within, problem);
             // Sessions briefly outlive a killed postmaster and report that its standbys are gone.

@@ -29,7 +29,7 @@ final class WalSpace {
     private WalSpace() {}
 
     /// @return null if there is enough space, no slot retains old WAL, or the server does not
-    ///     respond
+    ///   respond
     static @Nullable WalShortage shortage(
             DataDirectory data, PersistentSession sql, LocalPostgres seen, @Nullable Lsn redo) {
         LocalPostgres.Server server = seen.running();
@@ -52,7 +52,8 @@ final class WalSpace {
             return null;
         }
         try {
-            Limits limits = sql.call(QUERY_TIMEOUT, connection -> limits(connection, server.version()));
+            Limits limits =
+                    sql.call(QUERY_TIMEOUT, connection -> limits(connection, server.version()));
             if (free >= RESERVE_FACTOR * limits.maxWalBytes()) {
                 return null;
             }
@@ -71,7 +72,7 @@ final class WalSpace {
     }
 
     /// @param oldestSlot the oldest `restart_lsn` of the logical and temporary slots, which a probe
-    ///     does not show
+    ///   does not show
     private record Limits(
             long maxWalBytes, long segmentBytes, long keepBytes, @Nullable Lsn oldestSlot) {}
 

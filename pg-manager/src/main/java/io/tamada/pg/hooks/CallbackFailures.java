@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Tracks the callbacks that have failed. This class does no I/O, and is thread-safe.
 ///
-/// `on_start`, `on_stop` and `on_role_change` each report the server's role, so the success of one clears the failure
-/// of any earlier callback except `on_reload`. `on_restart` and `on_reload` clear only their own failures, because
-/// neither is expected to move an IP address.
+/// `on_start`, `on_stop` and `on_role_change` each report the server's role, so the success of one
+/// clears the failure of any earlier callback except `on_reload`. `on_restart` and `on_reload`
+/// clear only their own failures, because neither is expected to move an IP address.
 final class CallbackFailures {
 
     /// The event and the role that are passed to a callback.
@@ -27,7 +27,8 @@ final class CallbackFailures {
         }
     }
 
-    /// The groups of callbacks whose failures are tracked separately, in the order in which they are retried.
+    /// The groups of callbacks whose failures are tracked separately, in the order in which they
+    /// are retried.
     private enum CallbackGroup {
         ROLE,
         RESTART,
@@ -56,7 +57,8 @@ final class CallbackFailures {
         }
     }
 
-    /// @param what how the callback has failed; it is published, so it must quote neither the command nor its output
+    /// @param what how the callback has failed; it is published, so it must quote neither the
+    ///   command nor its output
     synchronized void failed(CallbackArguments notice, String what) {
         failures.put(CallbackGroup.of(notice.event()), new Failure(notice, what));
     }
@@ -69,9 +71,9 @@ final class CallbackFailures {
         }
     }
 
-    /// Returns the failed callback to retry at a reload; never `on_reload`, which runs anyway. It forgets callbacks
-    /// that are no longer configured, and those whose arguments are outdated: they could put the primary's IP address
-    /// on a standby.
+    /// Returns the failed callback to retry at a reload; never `on_reload`, which runs anyway. It
+    /// forgets callbacks that are no longer configured, and those whose arguments are outdated:
+    /// they could put the primary's IP address on a standby.
     synchronized @Nullable CallbackArguments toRepeat(Predicate<Event> isSet) {
         failures.values().removeIf(each -> !isSet.test(each.notice().event()) || isOutdated(each));
         return failures.values().stream()

@@ -51,13 +51,15 @@ public final class Callbacks {
     }
 
     public synchronized void call(ServerSettings settings, Event event, MemberRole role) {
-        CallbackArguments notice = new CallbackArguments(event, role == MemberRole.PROMOTED ? MemberRole.PRIMARY : role);
+        CallbackArguments notice =
+                new CallbackArguments(
+                        event, role == MemberRole.PROMOTED ? MemberRole.PRIMARY : role);
         failures.recordEvent(notice);
         run(settings, notice);
     }
 
-    /// Retries a failed callback, with its current command. A running callback is left alone, unless it has timed out.
-    /// The lock keeps the retry from running after a newer event.
+    /// Retries a failed callback, with its current command. A running callback is left alone,
+    /// unless it has timed out. The lock keeps the retry from running after a newer event.
     public synchronized void repeatFailed(ServerSettings settings) {
         CallbackArguments failed = failures.toRepeat(event -> isSet(settings, event));
         if (failed != null && ordinary.isIdleOrOverdue()) {
@@ -65,8 +67,8 @@ public final class Callbacks {
         }
     }
 
-    /// Returns the failures that no later callback has cleared, except those of callbacks that are no longer
-    /// configured.
+    /// Returns the failures that no later callback has cleared, except those of callbacks that are
+    /// no longer configured.
     public List<Finding> problems(ServerSettings settings) {
         return failures.problems(
                 event -> isSet(settings, event),
@@ -187,8 +189,8 @@ public final class Callbacks {
             report(call, "is still running after " + call.timeout().toSeconds() + " seconds", "");
         }
 
-        /// Records the result of a callback. One that the next callback killed before its timeout has neither failed
-        /// nor succeeded.
+        /// Records the result of a callback. One that the next callback killed before its timeout
+        /// has neither failed nor succeeded.
         ///
         /// @return the next callback, which has been started
         private synchronized @Nullable Running ended(Call call, int code) {

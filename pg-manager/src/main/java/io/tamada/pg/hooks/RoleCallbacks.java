@@ -7,8 +7,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which callback to run. It is notified of what the agent does to the server. It also compares the role that
-/// was last passed to a callback with the server's actual role, because not every change is made by the agent.
+/// Decides which callback to run. It is notified of what the agent does to the server. It also
+/// compares the role that was last passed to a callback with the server's actual role, because not
+/// every change is made by the agent.
 ///
 /// It does no I/O of its own, so the simulator runs it too. This class is thread-safe.
 public final class RoleCallbacks {
@@ -64,7 +65,9 @@ public final class RoleCallbacks {
     /// A server that starts in another role gets `on_role_change` instead of `on_start`.
     public synchronized void started(MemberRole role) {
         runCallback(
-                announcedRole == null || announcedRole == MemberRole.UNINITIALIZED || isAnnounced(role)
+                announcedRole == null
+                                || announcedRole == MemberRole.UNINITIALIZED
+                                || isAnnounced(role)
                         ? Event.ON_START
                         : Event.ON_ROLE_CHANGE,
                 role);
@@ -118,8 +121,8 @@ public final class RoleCallbacks {
         }
     }
 
-    /// Notes that the data is gone, so that the next start is announced as that of a new server, and not as a role
-    /// change.
+    /// Notes that the data is gone, so that the next start is announced as that of a new server,
+    /// and not as a role change.
     public synchronized void dataRemoved() {
         if (announcedRole != null && !isAnnouncedAsLeader()) {
             announcedRole = MemberRole.UNINITIALIZED;
@@ -166,8 +169,8 @@ public final class RoleCallbacks {
         }
     }
 
-    /// Announces the loss of the leader lease. A running primary gets `on_stop`, because it is being stopped or is
-    /// about to be fenced.
+    /// Announces the loss of the leader lease. A running primary gets `on_stop`, because it is
+    /// being stopped or is about to be fenced.
     private void announceLeaseLoss(MemberRole role, Server server) {
         if (server == Server.LEAVING || (role.isPrimary() && server == Server.UP)) {
             stopped(role);
@@ -179,11 +182,13 @@ public final class RoleCallbacks {
     }
 
     private boolean isAnnouncedAsLeader() {
-        return !stopAnnounced && (isAnnounced(MemberRole.PRIMARY) || announcedRole == MemberRole.STANDBY_LEADER);
+        return !stopAnnounced
+                && (isAnnounced(MemberRole.PRIMARY) || announcedRole == MemberRole.STANDBY_LEADER);
     }
 
     private boolean isAnnounced(MemberRole role) {
-        return announcedRole == role || (announcedRole != null && announcedRole.isPrimary() && role.isPrimary());
+        return announcedRole == role
+                || (announcedRole != null && announcedRole.isPrimary() && role.isPrimary());
     }
 
     private void runCallback(Event event, MemberRole role) {

@@ -43,8 +43,10 @@ public enum ControlledParameter {
     private static final Set<String> NAMES = names(values());
 
     public final String parameter;
+
     /// The default value; empty for a parameter that the agent derives from other settings.
     public final String defaultValue;
+
     private final Kind kind;
     private final long min;
 

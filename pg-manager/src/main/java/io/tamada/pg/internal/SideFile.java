@@ -143,7 +143,11 @@ public enum SideFile {
             "The start of a timeline, from the leader."),
     RESTORED_HISTORY(
             TEMPORARY, "pg_wal/*.restoring", "ArchivedHistory", "A history file from the archive."),
-    OUTBOX(TEMPORARY, "pg_wal/tamada.outgoing-*", "StagingDirectory", "A file that the agent is archiving."),
+    OUTBOX(
+            TEMPORARY,
+            "pg_wal/tamada.outgoing-*",
+            "StagingDirectory",
+            "A file that the agent is archiving."),
 
     // Beside a directory.
     INTENT(

@@ -7,11 +7,11 @@ import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.sql.XlogNames;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.SessionOptions;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.WalStream;
+import io.tamada.pg.sql.XlogNames;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -105,7 +105,10 @@ final class LibpqSession implements RemoteSession {
     @Override
     public List<Row> rows(String sql) throws SQLException {
         String[] records =
-                psql(XlogNames.translate(version, sql), target.responseTimeout().plus(loginTimeout), "08006")
+                psql(
+                                XlogNames.translate(version, sql),
+                                target.responseTimeout().plus(loginTimeout),
+                                "08006")
                         .split("\0", -1);
         List<Row> rows = new ArrayList<>();
         for (int i = 0; i < records.length - 1; i++) {

@@ -31,7 +31,8 @@ public final class ToolLogin implements AutoCloseable {
     }
 
     /// Returns the login of one of PostgreSQL's programs.
-    static ToolLogin to(ClientPrograms clients, ServerAddress address, Credentials role, String database)
+    static ToolLogin to(
+            ClientPrograms clients, ServerAddress address, Credentials role, String database)
             throws IOException, InterruptedException {
         ToolLogin login =
                 of(clients, address, role, ConnInfo.to(address, role, database).withKeepalives());

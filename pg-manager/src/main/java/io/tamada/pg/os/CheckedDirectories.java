@@ -16,7 +16,7 @@ public final class CheckedDirectories {
     /// @param above the mount of the target's parent directory
     /// @param target the path with its symbolic links resolved
     /// @param pinned whether any replacement of the directory is a change. If false, a script may
-    ///     delete and recreate it
+    ///   delete and recreate it
     private record DirectoryState(
             @Nullable FileId id,
             Mounts.Mount mount,
@@ -44,7 +44,9 @@ public final class CheckedDirectories {
         verify();
         seen.computeIfPresent(
                 directory,
-                (_, last) -> new DirectoryState(last.id(), last.mount(), last.above(), last.target(), false));
+                (_, last) ->
+                        new DirectoryState(
+                                last.id(), last.mount(), last.above(), last.target(), false));
     }
 
     /// Records that a path no longer leads to the directory that was checked.

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// @param argv the executable and its arguments
 /// @param environment variables added to the agent's environment
 /// @param directory the working directory; null for the agent's
-/// @param errorLines receives each line of standard error as it arrives, where `\r` also ends a line;
-///     may be null
+/// @param errorLines receives each line of standard error as it arrives, where `\r` also ends a
+///   line; may be null
 /// @param output receives each line of standard output in the same way
 /// @param setting the name under which the output of a user-supplied command is logged; null for
-///     other commands
+///   other commands
 public record Command(
         List<String> argv,
         Map<String, String> environment,

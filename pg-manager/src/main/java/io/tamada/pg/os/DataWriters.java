@@ -78,7 +78,8 @@ public final class DataWriters {
         return run(command, false);
     }
 
-    private CommandResult run(Command command, boolean terminateOnInterrupt) throws InterruptedException {
+    private CommandResult run(Command command, boolean terminateOnInterrupt)
+            throws InterruptedException {
         List<OsProcess> earlier = alive();
         if (!earlier.isEmpty()) {
             return new CommandResult(

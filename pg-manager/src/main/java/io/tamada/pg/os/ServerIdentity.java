@@ -125,7 +125,9 @@ public record ServerIdentity(OsProcess postmaster, FileId directory, long create
             all.addAll(postmaster.children());
         }
         for (OsProcess process : OsProcess.named(programs)) {
-            if (!all.contains(process) && isOrphan(process, programs) && mayBelongToServer(process)) {
+            if (!all.contains(process)
+                    && isOrphan(process, programs)
+                    && mayBelongToServer(process)) {
                 all.add(process);
             }
         }

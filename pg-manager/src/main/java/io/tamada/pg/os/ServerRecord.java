@@ -22,7 +22,8 @@ public record ServerRecord(ServerIdentity server, boolean detached) {
 
     /// Returns the record that an earlier agent has left. If that is lost, searches the process
     /// table for a running server whose data directory is no longer at this path.
-    public static @Nullable ServerRecord readOrSearch(Path dataDirectory, Collection<String> programs) {
+    public static @Nullable ServerRecord readOrSearch(
+            Path dataDirectory, Collection<String> programs) {
         ServerRecord stored = read(RuntimeFiles.server(dataDirectory));
         if (stored != null && stored.server.postmaster().isAlive()) {
             return stored;

@@ -31,7 +31,10 @@ public enum CommitRelease {
     /// @param hasStandbyNames whether `synchronous_standby_names` is not empty
     /// @param checkpointerHasRead whether the checkpointer is known to have loaded that value
     public record Facts(
-            boolean primary, boolean hasStandbyNames, boolean checkpointerHasRead, boolean commitsWait) {}
+            boolean primary,
+            boolean hasStandbyNames,
+            boolean checkpointerHasRead,
+            boolean commitsWait) {}
 
     /// Returns the next step.
     ///

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 ///
 /// @param waiting the slots whose consumers receive only WAL that survives a failover
 /// @param ahead the other slots that survive a failover, whose consumers can get ahead of the
-///     standbys
+///   standbys
 record LogicalConsumers(List<String> waiting, List<String> ahead) {
 
     /// @param withOption the slots with the option `failover`

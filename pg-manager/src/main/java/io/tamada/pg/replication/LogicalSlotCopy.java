@@ -142,7 +142,8 @@ final class LogicalSlotCopy {
     private Map<String, Slot> read(RemoteSession connection, Set<String> names)
             throws IOException, SQLException {
         boolean synchronizes = instance.data().version().atLeast(170_000);
-        boolean syncedByPostgres = synchronizes && "on".equals(sql.one("SHOW sync_replication_slots"));
+        boolean syncedByPostgres =
+                synchronizes && "on".equals(sql.one("SHOW sync_replication_slots"));
         String query =
                 """
                 SELECT slot_name, pg_read_binary_file('pg_replslot/' || slot_name || '/state'), plugin, %s, database

@@ -89,7 +89,10 @@ public final class Replication {
         commits = new WaitingCommits(background, sql, checkpointer, actions, CommitRelease::pause);
         consumers =
                 new LogicalConsumerWatch(
-                        background, sql, new AutoConf(instance.data()), configuration::excludeLaggingSlots);
+                        background,
+                        sql,
+                        new AutoConf(instance.data()),
+                        configuration::excludeLaggingSlots);
         names =
                 new SynchronousNames(
                         instance,
@@ -157,7 +160,8 @@ public final class Replication {
     /// Returns a standby's slots with the unverified copies marked.
     public Map<String, SlotFacts> markUnverified(
             Map<String, SlotFacts> found, @Nullable Timeline timeline) {
-        return check.markUnverified(found, instance.clusterSettings().permanentSlots().keySet(), timeline);
+        return check.markUnverified(
+                found, instance.clusterSettings().permanentSlots().keySet(), timeline);
     }
 
     public SlotRecord slotRecord() {

@@ -12,9 +12,9 @@ import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.sql.PersistentSession;
-import io.tamada.pg.sql.XlogNames;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
+import io.tamada.pg.sql.XlogNames;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -84,7 +84,8 @@ final class ReplicationSlots {
         Map<String, SlotFacts> slots = new HashMap<>();
         try (Statement statement = session.createStatement();
                 ResultSet rows =
-                        statement.executeQuery(XlogNames.translate(version, SqlProbe.slots(version)))) {
+                        statement.executeQuery(
+                                XlogNames.translate(version, SqlProbe.slots(version)))) {
             SqlProbe.readSlots(rows, slots);
         }
         int free = Integer.parseInt(String.valueOf(Sql.one(session, FREE)));

@@ -27,9 +27,9 @@ public final class SlotChanges {
     /// @param slots its slots, without the temporary ones
     /// @param free how many more slots `max_replication_slots` allows
     /// @param probed the slots that existed when the policy decided. A newer slot that is not in
-    ///     the plan belongs to another program
+    ///   the plan belongs to another program
     /// @param copyFailure why the last copy of logical slots from the leader failed; null if it did
-    ///     not
+    ///   not
     public record Facts(
             int version,
             boolean standby,

@@ -59,7 +59,8 @@ final class SlotCopyAdvancer {
     }
 
     private void advanceIn(String database, List<AdvanceCopy> copies) {
-        try (Connection connection = Sql.open(logins.local().withDatabase(database).withTimeout(TIMEOUT))) {
+        try (Connection connection =
+                Sql.open(logins.local().withDatabase(database).withTimeout(TIMEOUT))) {
             for (AdvanceCopy copy : copies) {
                 advanceOne(connection, copy);
             }

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Verifies that a standby's copies of logical slots would work after its promotion.
 ///
-/// A copy needs three things: its catalog rows, which [SlotCopyVerification] checks; its [SlotSnapshots],
-/// which a copy made by Patroni or an earlier release may lack; and the same options as the
-/// leader's slot.
+/// A copy needs three things: its catalog rows, which [SlotCopyVerification] checks; its
+/// [SlotSnapshots], which a copy made by Patroni or an earlier release may lack; and the same
+/// options as the leader's slot.
 final class SlotCopyCheck {
 
     private static final Duration RECHECK_INTERVAL = JobKind.LOGICAL_SLOT_COPIES.interval();
@@ -179,8 +179,8 @@ final class SlotCopyCheck {
 
     /// Returns the `catalog_xmin` that the leader retains for this standby; null until feedback has
     /// arrived.
-    private @Nullable Integer queryRetainedXmin(RemoteSession primary, PostgresOrder.ProveSlots order)
-            throws SQLException {
+    private @Nullable Integer queryRetainedXmin(
+            RemoteSession primary, PostgresOrder.ProveSlots order) throws SQLException {
         Integer retainedXmin = null;
         List<Integer> logical = new ArrayList<>();
         for (RemoteSession.Row row : primary.rows(retained())) {

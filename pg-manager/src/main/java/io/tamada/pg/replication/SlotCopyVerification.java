@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param timeline the standby's timeline; null if none is known yet
 /// @param leader the leader that was queried; null if none was
 /// @param horizon the oldest `catalog_xmin` of the leader's logical slots when this standby's
-///     feedback was first seen. Older rows may have been removed
+///   feedback was first seen. Older rows may have been removed
 /// @param verified the copies that would work after a promotion
 public record SlotCopyVerification(
         @Nullable Timeline timeline,
@@ -29,7 +29,8 @@ public record SlotCopyVerification(
         @Nullable Integer horizon,
         Set<String> verified) {
 
-    public static final SlotCopyVerification NONE = new SlotCopyVerification(null, null, null, Set.of());
+    public static final SlotCopyVerification NONE =
+            new SlotCopyVerification(null, null, null, Set.of());
 
     public SlotCopyVerification {
         verified = Set.copyOf(verified);
@@ -56,14 +57,16 @@ public record SlotCopyVerification(
     /// Returns the state after a query to the leader. It is reset if the leader has changed, and
     /// while there is no feedback.
     ///
-    /// @param retainedXmin the `catalog_xmin` that the leader retains for this standby; null until feedback
-    ///     has arrived
+    /// @param retainedXmin the `catalog_xmin` that the leader retains for this standby; null until
+    ///   feedback has arrived
     /// @param logical the `catalog_xmin` of each of the leader's logical slots
-    public SlotCopyVerification afterLeaderQuery(Upstream asked, @Nullable Integer retainedXmin, Collection<Integer> logical) {
+    public SlotCopyVerification afterLeaderQuery(
+            Upstream asked, @Nullable Integer retainedXmin, Collection<Integer> logical) {
         SlotCopyVerification known = asked.equals(leader) && retainedXmin != null ? this : NONE;
         Integer oldest = logical.stream().reduce((a, b) -> isBefore(a, b) ? a : b).orElse(null);
         Integer first = known.horizon == null ? oldest : known.horizon;
-        return new SlotCopyVerification(timeline, asked, retainedXmin == null ? null : first, known.verified);
+        return new SlotCopyVerification(
+                timeline, asked, retainedXmin == null ? null : first, known.verified);
     }
 
     /// Whether the leader still has, and retains, the catalog rows that a copy needs.
@@ -87,7 +90,8 @@ public record SlotCopyVerification(
     /// Returns a standby's slots with the unverified copies marked.
     ///
     /// @param permanent the slots that every member should have
-    public Map<String, SlotFacts> markUnverified(Map<String, SlotFacts> slots, Set<String> permanent) {
+    public Map<String, SlotFacts> markUnverified(
+            Map<String, SlotFacts> slots, Set<String> permanent) {
         Map<String, SlotFacts> result = new HashMap<>(slots);
         result.replaceAll((name, slot) ->
                 slot.withUnproven(

@@ -69,8 +69,8 @@ final class SlotRecordFile {
     /// Called after each probe.
     ///
     /// @param ofNewCluster the permanent slots of a cluster that is being bootstrapped. If the
-    ///     bootstrap restores a member's backup, they are recorded as having existed, because the
-    ///     backup may be older than a slot
+    ///   bootstrap restores a member's backup, they are recorded as having existed, because the
+    ///   backup may be older than a slot
     synchronized void update(LocalPostgres seen, Set<String> ofNewCluster) {
         LocalPostgres.Server server = seen.running();
         if (server == null) {

@@ -67,7 +67,8 @@ final class SlotWal implements AutoCloseable {
     void download() throws IOException, SQLException, InterruptedException {
         try (RemoteSession connection =
                 logins.open(logins.asRewind(source).withTimeout(READ_TIMEOUT))) {
-            for (Map.Entry<String, WalSegment> file : requireSpaceFor(missing(connection)).entrySet()) {
+            for (Map.Entry<String, WalSegment> file :
+                    requireSpaceFor(missing(connection)).entrySet()) {
                 RemoteWal.download(
                         connection,
                         file.getKey(),
@@ -85,7 +86,8 @@ final class SlotWal implements AutoCloseable {
         }
     }
 
-    private Map<String, WalSegment> requireSpaceFor(Map<String, WalSegment> missing) throws IOException {
+    private Map<String, WalSegment> requireSpaceFor(Map<String, WalSegment> missing)
+            throws IOException {
         long bytes = missing.values().stream().mapToLong(WalSegment::size).sum();
         if (bytes > directory.toFile().getUsableSpace() / 2) {
             throw new IOException(

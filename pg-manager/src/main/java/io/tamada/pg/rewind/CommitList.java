@@ -11,8 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Collects one line for each lost commit in a temporary file, until the directory for the saved WAL is chosen. A write
-/// error must not prevent saving the WAL, so it only adds a note that the list is incomplete.
+/// Collects one line for each lost commit in a temporary file, until the directory for the saved
+/// WAL is chosen. A write error must not prevent saving the WAL, so it only adds a note that the
+/// list is incomplete.
 final class CommitList implements AutoCloseable {
 
     private static final String HEADING = "transaction\tcommit record\ttime\n";

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the replication connection to a primary for a divergence check. The HA cycle cannot wait as long as
-/// `pg_rewind` does, so a slow login continues in the background, and the next check uses it.
+/// Opens the replication connection to a primary for a divergence check. The HA cycle cannot wait
+/// as long as `pg_rewind` does, so a slow login continues in the background, and the next check
+/// uses it.
 final class ComparisonLogin {
     private static final Duration WAIT_PER_HOST = Duration.ofSeconds(3);
 

@@ -104,9 +104,9 @@ final class CrashRecovery {
         }
     }
 
-    /// Whether recovery gets every page from a full-page image in the WAL, and prefetching should be turned off. Since
-    /// PostgreSQL 15, recovery would still prefetch a page from the disk if a second record for it follows soon after
-    /// the image.
+    /// Whether recovery gets every page from a full-page image in the WAL, and prefetching should
+    /// be turned off. Since PostgreSQL 15, recovery would still prefetch a page from the disk if a
+    /// second record for it follows soon after the image.
     private boolean restoresEveryPage() throws InterruptedException {
         try {
             return programs.version().atLeast(150_000)

@@ -37,14 +37,15 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Saves the WAL of the commits that a rewind or a clone is about to discard. An alarm is raised for as long as the
-/// saved WAL holds commits that may have been acknowledged to clients.
+/// Saves the WAL of the commits that a rewind or a clone is about to discard. An alarm is raised
+/// for as long as the saved WAL holds commits that may have been acknowledged to clients.
 final class DivergedWal {
 
     private static final System.Logger LOG = System.getLogger(DivergedWal.class.getName());
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(10);
 
-    /// How often to check while saved WAL exists, so that the alarm clears soon after an operator removes it.
+    /// How often to check while saved WAL exists, so that the alarm clears soon after an operator
+    /// removes it.
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
     private volatile ClusterStatus cluster = ClusterStatus.UNKNOWN;
@@ -67,7 +68,8 @@ final class DivergedWal {
         job = background.job(JobKind.SAVED_WAL);
     }
 
-    /// Returns why a member with these settings has no directory in which to save WAL; empty if it has one.
+    /// Returns why a member with these settings has no directory in which to save WAL; empty if it
+    /// has one.
     static Optional<Finding> obstacle(ServerSettings settings) {
         return new SavedWal(settings, DataStore.of(settings, new Actions(() -> false))).obstacle();
     }
@@ -87,7 +89,8 @@ final class DivergedWal {
                 () -> findLost(new SavedWal(instance.settings(), store)));
     }
 
-    /// Finds the directories with lost commits. Their lists can be long, so each is counted only once.
+    /// Finds the directories with lost commits. Their lists can be long, so each is counted only
+    /// once.
     private void findLost(SavedWal saved) throws IOException {
         Map<Path, Long> found = new TreeMap<>();
         for (Path directory : saved.lost()) {
@@ -163,8 +166,8 @@ final class DivergedWal {
         return null;
     }
 
-    /// Returns null if the comparison fails. Such a failure does not show a divergence, and must not block the repair
-    /// of an ordinary standby.
+    /// Returns null if the comparison fails. Such a failure does not show a divergence, and must
+    /// not block the repair of an ordinary standby.
     private static OverwrittenWal.@Nullable DetectedFork overwritten(
             OverwrittenWal wal, SourceHistory theirs, ControlFile.ControlFileContent control)
             throws InterruptedException {
@@ -197,7 +200,8 @@ final class DivergedWal {
 
     /// Returns the timelines on which the local WAL may end, the latest first. A standby's control
     /// file lags behind its WAL, and a damaged one shows nothing.
-    private List<LostCommits.Wal> branches(ControlFile.@Nullable ControlFileContent read) throws IOException {
+    private List<LostCommits.Wal> branches(ControlFile.@Nullable ControlFileContent read)
+            throws IOException {
         long size = read != null ? read.segmentSize() : data.segmentSize();
         List<LostCommits.Wal> branches = new ArrayList<>();
         List<WalSegment> files = Long.bitCount(size) == 1 ? data.segments(size) : List.of();
@@ -220,8 +224,7 @@ final class DivergedWal {
 
     private @Nullable WalSegment lastUsedSegment(List<WalSegment> files) throws IOException {
         for (WalSegment segment : files.reversed()) {
-            if (segment.hasWalIn(data.walDirectory())
-                    && data.history(segment.timeline()) != null) {
+            if (segment.hasWalIn(data.walDirectory()) && data.history(segment.timeline()) != null) {
                 return segment;
             }
         }
@@ -254,17 +257,18 @@ final class DivergedWal {
                 : null;
     }
 
-    /// Whether commits after the fork may have been acknowledged to clients. That is ruled out only if the cluster has
-    /// recorded that the timeline ended without loss, and it has no such record for a timeline that only this member
-    /// has.
+    /// Whether commits after the fork may have been acknowledged to clients. That is ruled out only
+    /// if the cluster has recorded that the timeline ended without loss, and it has no such record
+    /// for a timeline that only this member has.
     private boolean mayBeAcknowledged(LostCommits.Wal wal, Fork fork) {
         return !fork.timeline().equals(wal.timeline())
                 || lineage.conflictsWith(cluster.lineage())
                 || !cluster.losslessEnds().containsKey(fork.timeline());
     }
 
-    /// A session has at most one commit that waits for a synchronous standby. If there are more commits than
-    /// `max_connections`, some were therefore acknowledged, as with `synchronous_commit = off`.
+    /// A session has at most one commit that waits for a synchronous standby. If there are more
+    /// commits than `max_connections`, some were therefore acknowledged, as with
+    /// `synchronous_commit = off`.
     private static boolean exceedMaxConnections(
             LostCommits commits, ControlFile.@Nullable ControlFileContent control) {
         return control == null || commits.count() > control.maxConnections();
@@ -291,10 +295,12 @@ final class DivergedWal {
         }
     }
 
-    private SavedWal.SpaceNeeded spaceNeeded(ServerAddress address, ToLongFunction<RepairSpace> need) {
+    private SavedWal.SpaceNeeded spaceNeeded(
+            ServerAddress address, ToLongFunction<RepairSpace> need) {
         return path -> {
             try (RemoteSession session = source.asRewind(address, SourceDataDirectory.TIMEOUT)) {
-                return need.applyAsLong(RepairSpace.on(path, data, new SourceDataDirectory(session)));
+                return need.applyAsLong(
+                        RepairSpace.on(path, data, new SourceDataDirectory(session)));
             } catch (IOException | SQLException e) {
                 LOG.log(
                         System.Logger.Level.INFO,

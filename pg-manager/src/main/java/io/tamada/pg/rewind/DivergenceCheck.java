@@ -81,7 +81,8 @@ final class DivergenceCheck {
             return new Divergence.Undecided(changing.get().text());
         }
         try {
-            // Check this before reading the position, so that the position is final if all WAL is replayed.
+            // Check this before reading the position, so that the position is final if all WAL is
+            // replayed.
             boolean replayed = hasReplayedAll();
             Local local = local(by);
             Divergence found =
@@ -155,8 +156,8 @@ final class DivergenceCheck {
         return control == null ? null : Local.of(control);
     }
 
-    /// Whether the standby has replayed all WAL that it has. PostgreSQL 9.6 does not show this, so its WAL files are
-    /// examined instead.
+    /// Whether the standby has replayed all WAL that it has. PostgreSQL 9.6 does not show this, so
+    /// its WAL files are examined instead.
     private boolean hasReplayedAll() {
         try {
             return postmaster.find() != null
@@ -239,7 +240,8 @@ final class DivergenceCheck {
                     comparison.needsEndOfWal()
                             ? wal.endOfLast(local.timeline(), local.position(), by.remaining())
                             : null;
-            return comparison.verdict(differs, end, !replayed && mayHaveUnreplayedDivergence(comparison, by));
+            return comparison.verdict(
+                    differs, end, !replayed && mayHaveUnreplayedDivergence(comparison, by));
         } catch (ComparisonLogin.NotPrimaryException e) {
             return new Divergence.Undecided(Errors.text(e));
         }

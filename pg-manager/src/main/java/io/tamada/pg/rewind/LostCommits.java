@@ -100,11 +100,12 @@ final class LostCommits implements AutoCloseable {
     /// Whether it is certain that no commit was lost.
     boolean isEmpty() {
         return count == 0
-                && (readProblem == null || (!wal.known().isAfter(fork.at()) && segments().isEmpty()));
+                && (readProblem == null
+                        || (!wal.known().isAfter(fork.at()) && segments().isEmpty()));
     }
 
-    /// Returns a name for the directory of the saved WAL. It depends only on the fork and the last commit, so a later
-    /// attempt gets the same name even if the earlier commits are gone.
+    /// Returns a name for the directory of the saved WAL. It depends only on the fork and the last
+    /// commit, so a later attempt gets the same name even if the earlier commits are gone.
     String name() {
         return String.format(
                 Locale.ROOT,
@@ -115,7 +116,8 @@ final class LostCommits implements AutoCloseable {
     }
 
     String summary() {
-        String because = readProblem == null ? "" : "; could not read the WAL to its end: " + readProblem;
+        String because =
+                readProblem == null ? "" : "; could not read the WAL to its end: " + readProblem;
         if (first == null || last == null) {
             return "%s on timeline %s after the divergence point %s%s"
                     .formatted(

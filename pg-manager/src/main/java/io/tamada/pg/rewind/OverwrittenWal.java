@@ -16,9 +16,10 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Finds where the source's WAL differs from the local WAL on the same timeline. A primary that is started from a disk
-/// snapshot overwrites its lost WAL without a new timeline, so only the bytes show the divergence. All bytes are
-/// compared, because diverged WAL can have equal parts, such as the padding after a segment switch.
+/// Finds where the source's WAL differs from the local WAL on the same timeline. A primary that is
+/// started from a disk snapshot overwrites its lost WAL without a new timeline, so only the bytes
+/// show the divergence. All bytes are compared, because diverged WAL can have equal parts, such as
+/// the padding after a segment switch.
 record OverwrittenWal(
         DataDirectory data, RewindSource source, ServerAddress address, LostCommits.Wal wal) {
 
@@ -61,7 +62,8 @@ record OverwrittenWal(
             } else if (uncompared != null && offset < FIRST_RECORDS_BYTES) {
                 return new DetectedFork(new Fork(wal.timeline(), uncompared), false);
             } else if (first && offset < FIRST_RECORDS_BYTES) {
-                // With this position, the list of commits reports that an earlier segment is missing.
+                // With this position, the list of commits reports that an earlier segment is
+                // missing.
                 Lsn earlier = Lsn.of(segment.start().value() - segment.size());
                 return new DetectedFork(new Fork(wal.timeline(), earlier), true);
             } else {
@@ -75,8 +77,8 @@ record OverwrittenWal(
                 : null;
     }
 
-    /// Whether the offset is in the padding after a segment switch. A standby may never receive the padding, and keeps
-    /// the bytes of a recycled file there.
+    /// Whether the offset is in the padding after a segment switch. A standby may never receive the
+    /// padding, and keeps the bytes of a recycled file there.
     private static boolean isPadding(WalEnd local, WalSegment segment, long offset)
             throws IOException {
         Lsn padding = local.paddingOf(segment.start());

@@ -16,8 +16,8 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PgInstance;
-import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerLifecycle;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.SourceCheck;
@@ -115,7 +115,8 @@ public final class Rejoin {
         var _ = divergedWal.save(source, false);
     }
 
-    /// Returns why a member with these settings has no directory for the WAL of lost commits; empty if it has one.
+    /// Returns why a member with these settings has no directory for the WAL of lost commits; empty
+    /// if it has one.
     public static Optional<Finding> checkPlaceForWal(ServerSettings settings) {
         return DivergedWal.obstacle(settings);
     }

@@ -26,8 +26,8 @@ final class RemovedWal {
     private static final System.Logger LOG = System.getLogger(RemovedWal.class.getName());
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
-    /// The number of segments to fetch next. It doubles each time, because the distance to the checkpoint is unknown,
-    /// and each run of `pg_rewind` reads back from the fork again.
+    /// The number of segments to fetch next. It doubles each time, because the distance to the
+    /// checkpoint is unknown, and each run of `pg_rewind` reads back from the fork again.
     private long batch = 1;
 
     private final DataDirectory data;
@@ -89,8 +89,8 @@ final class RemovedWal {
         return Files.exists(directory.resolve(wanted));
     }
 
-    /// Whether the whole segment lies before the fork. The segment that contains the fork has different WAL on the
-    /// source.
+    /// Whether the whole segment lies before the fork. The segment that contains the fork has
+    /// different WAL on the source.
     private boolean isShared(String name, long size) {
         WalSegment segment = WalSegment.parse(name, size);
         return segment != null

@@ -56,13 +56,15 @@ record RepairSpace(long newWal, long oldWal, long tables, int major) {
         return Math.max(0, growth(tables) - otherFiles);
     }
 
-    /// Returns the space that a rewind is expected to need, which optional saved WAL must leave free. The source's
-    /// unlogged tables are not measured, so no space is expected back if its tables are smaller.
+    /// Returns the space that a rewind is expected to need, which optional saved WAL must leave
+    /// free. The source's unlogged tables are not measured, so no space is expected back if its
+    /// tables are smaller.
     long expected() {
         return Math.max(0, growth(Math.max(0, tables)));
     }
 
-    /// Returns the space that a clone is expected to need. A clone does not copy the WAL that the source retains.
+    /// Returns the space that a clone is expected to need. A clone does not copy the WAL that the
+    /// source retains.
     long expectedForClone() {
         return Math.max(0, tables);
     }

@@ -29,8 +29,8 @@ import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerAlarms;
-import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerLifecycle;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
@@ -324,8 +324,8 @@ final class Rewind {
                 : RewoundWal.timelineStarts(read.latestTimeline(), history);
     }
 
-    /// Whether `--restore-target-wal` can be used. `pg_rewind` takes `restore_command` from the configuration of the
-    /// last start, and a primary's configuration has none.
+    /// Whether `--restore-target-wal` can be used. `pg_rewind` takes `restore_command` from the
+    /// configuration of the last start, and a primary's configuration has none.
     private boolean canRestoreWalItself() throws IOException, InterruptedException {
         PgVersion version = programs.version();
         boolean separateConfig = !instance.settings().configDir.equals(data.root());
@@ -364,7 +364,8 @@ final class Rewind {
             boolean restored =
                     !restoresWal
                             && !restoreCommand.isEmpty()
-                            && writers.run(archive.segmentRestoreCommand(restoreCommand, segment)).succeeded();
+                            && writers.run(archive.segmentRestoreCommand(restoreCommand, segment))
+                                    .succeeded();
             if (!restored && !removed.fetch(segment)) {
                 break;
             }

@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Finds problems that would make `pg_rewind` fail after it has begun to change the data. Its own `--dry-run` skips
-/// every write, and so does not find problems of the target directory.
+/// Finds problems that would make `pg_rewind` fail after it has begun to change the data. Its own
+/// `--dry-run` skips every write, and so does not find problems of the target directory.
 record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
 
     private static final System.Logger LOG = System.getLogger(RewindObstacles.class.getName());
@@ -37,7 +37,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
         Optional<Finding> obstacle(RewindObstacles of) throws IOException, SQLException;
     }
 
-    /// Returns the first obstacle, and changes nothing. A check that cannot be carried out is skipped.
+    /// Returns the first obstacle, and changes nothing. A check that cannot be carried out is
+    /// skipped.
     static Optional<Finding> find(DataDirectory data, RewindSource source, ServerAddress address) {
         return first(
                 data,
@@ -90,9 +91,10 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
         LOG.log(System.Logger.Level.INFO, "Skipped a check before the rewind: {0}", Errors.text(e));
     }
 
-    /// Finds a WAL directory or tablespace whose link points into the data directory. `pg_rewind` sees such a directory
-    /// under two names, and fails when it creates or removes an entry for the second time. If the source keeps that
-    /// directory elsewhere, `pg_rewind` deletes the tables and reports success.
+    /// Finds a WAL directory or tablespace whose link points into the data directory. `pg_rewind`
+    /// sees such a directory under two names, and fails when it creates or removes an entry for the
+    /// second time. If the source keeps that directory elsewhere, `pg_rewind` deletes the tables
+    /// and reports success.
     private Optional<Finding> checkLinksIntoDataDirectory() throws IOException, SQLException {
         for (Path target : data.links().values()) {
             String name = data.nameOf(target);
@@ -106,7 +108,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
         return Optional.empty();
     }
 
-    /// Whether the source has the same entries in this directory. A plain file that only the source has does no harm.
+    /// Whether the source has the same entries in this directory. A plain file that only the source
+    /// has does no harm.
     private boolean hasSameEntries(String directory) throws IOException, SQLException {
         try (Stream<Path> tree = Files.walk(data.file(directory))) {
             Iterator<List<String>> batches =
@@ -135,8 +138,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
         return true;
     }
 
-    /// Checks the locations of tablespaces that only the source has. `pg_rewind` links to the source's location, and
-    /// creates only what is below it.
+    /// Checks the locations of tablespaces that only the source has. `pg_rewind` links to the
+    /// source's location, and creates only what is below it.
     private Optional<Finding> checkNewTablespaces() throws IOException, SQLException {
         String version = "PG_" + data.version().majorText() + "_";
         for (Map.Entry<String, String> tablespace : source.tablespaces().entrySet()) {
@@ -161,7 +164,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
         return Optional.empty();
     }
 
-    /// Finds local files and mount points that `pg_rewind` cannot handle. Read-only files are left to [ReadOnlyFiles].
+    /// Finds local files and mount points that `pg_rewind` cannot handle. Read-only files are left
+    /// to [ReadOnlyFiles].
     private Optional<Finding> checkTargetFiles() throws IOException, SQLException {
         for (UnusualFile file : UnusualFile.in(data)) {
             String problem =
@@ -215,8 +219,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
         return source.unreadable();
     }
 
-    /// Checks the free space. The estimate is optimistic: it includes only what is certain to be needed, and all that
-    /// the rewind may free.
+    /// Checks the free space. The estimate is optimistic: it includes only what is certain to be
+    /// needed, and all that the rewind may free.
     private Optional<Finding> checkFreeSpace() throws IOException, SQLException {
         Path wal = data.walDirectory();
         long newWal = RepairSpace.newWal(data, Set.copyOf(RemoteWal.names(source.session())));

@@ -31,7 +31,8 @@ final class RewindSource {
         this.sources = sources;
     }
 
-    /// Returns null if the upstream is not a server. The address of a remote site can have several hosts.
+    /// Returns null if the upstream is not a server. The address of a remote site can have several
+    /// hosts.
     @Nullable ServerAddress address(Upstream upstream) {
         return RecoverySettings.address(upstream, settings.get());
     }
@@ -78,9 +79,10 @@ final class RewindSource {
         }
     }
 
-    /// Commits an empty transaction on the source. The rewound data is consistent only at the source's WAL insert
-    /// position. An idle source may not have flushed that far, and no record ends there if the position follows a page
-    /// header. A commit moves past that position, and needs no privilege.
+    /// Commits an empty transaction on the source. The rewound data is consistent only at the
+    /// source's WAL insert position. An idle source may not have flushed that far, and no record
+    /// ends there if the position follows a page header. A commit moves past that position, and
+    /// needs no privilege.
     void writeWal(ServerAddress source) {
         try (RemoteSession connection = asRewind(source)) {
             connection.rows(

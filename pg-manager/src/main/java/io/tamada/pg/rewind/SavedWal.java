@@ -32,18 +32,19 @@ import java.util.stream.Stream;
 
 /// The directories with the WAL of commits that a rewind or a clone has discarded.
 ///
-/// None is inside the data directory or the WAL directory: `pg_rewind` would delete it, and a base backup needs them
-/// empty. The candidate locations include all those of the intent record, and neither operation begins unless one of
-/// these is writable.
+/// None is inside the data directory or the WAL directory: `pg_rewind` would delete it, and a base
+/// backup needs them empty. The candidate locations include all those of the intent record, and
+/// neither operation begins unless one of these is writable.
 final class SavedWal {
 
     private static final System.Logger LOG = System.getLogger(SavedWal.class.getName());
 
-    /// The suffix of a directory whose commits may have been acknowledged to clients. Only an operator deletes it.
+    /// The suffix of a directory whose commits may have been acknowledged to clients. Only an
+    /// operator deletes it.
     private static final String LOST = ".lost";
 
-    /// The suffix of a directory whose commits were probably never acknowledged. It is deleted if newer WAL, a rewind
-    /// or a clone needs the space.
+    /// The suffix of a directory whose commits were probably never acknowledged. It is deleted if
+    /// newer WAL, a rewind or a clone needs the space.
     private static final String UNCONFIRMED = ".unconfirmed";
 
     private static final String INCOMPLETE = ".incomplete";
@@ -52,7 +53,8 @@ final class SavedWal {
     private static final int UNCONFIRMED_MAX = 3;
     private static final long UNCONFIRMED_BYTES_MAX = 1L << 30;
 
-    /// The space that is left free for the list of commits, and for the server, which may share the disk.
+    /// The space that is left free for the list of commits, and for the server, which may share the
+    /// disk.
     private static final long RESERVE_BYTES = 64L << 20;
 
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
@@ -86,11 +88,12 @@ final class SavedWal {
         return find(LOST);
     }
 
-    /// Saves the WAL of the commits durably in the first location that can hold it, unless an earlier attempt has done
-    /// so.
+    /// Saves the WAL of the commits durably in the first location that can hold it, unless an
+    /// earlier attempt has done so.
     ///
     /// @param acknowledged whether the commits may have been acknowledged to clients
-    /// @param repair the space that must stay free for the rewind or clone; ignored for acknowledged commits
+    /// @param repair the space that must stay free for the rewind or clone; ignored for
+    ///   acknowledged commits
     /// @return the directory with the saved WAL
     Path save(LostCommits commits, boolean acknowledged, SpaceNeeded repair)
             throws IOException, InterruptedException {
@@ -215,8 +218,8 @@ final class SavedWal {
         }
     }
 
-    /// Deletes the saved WAL of unacknowledged commits, the oldest first, if a rewind or a clone needs the space. It is
-    /// kept if the space would not be enough even then.
+    /// Deletes the saved WAL of unacknowledged commits, the oldest first, if a rewind or a clone
+    /// needs the space. It is kept if the space would not be enough even then.
     void makeRoomFor(SpaceNeeded repair) throws IOException {
         List<Path> copies = find(UNCONFIRMED);
         copies.sort(Comparator.comparingLong(directory -> directory.toFile().lastModified()));
@@ -252,7 +255,8 @@ final class SavedWal {
         return files.stream().mapToLong(file -> file.toFile().length()).sum();
     }
 
-    /// Returns this member's directories with the given suffix. Other members may use the same configured location.
+    /// Returns this member's directories with the given suffix. Other members may use the same
+    /// configured location.
     private List<Path> find(String kind) throws IOException {
         Pattern own =
                 Pattern.compile(
@@ -275,7 +279,8 @@ final class SavedWal {
         return settings.name.value().replace('/', '_') + "-";
     }
 
-    /// A default location may be in a world-writable directory. It is used only if the agent's user owns it then.
+    /// A default location may be in a world-writable directory. It is used only if the agent's user
+    /// owns it then.
     private boolean isUsable(Path place) throws IOException {
         try {
             return Files.isDirectory(place)
@@ -307,8 +312,8 @@ final class SavedWal {
                         .toList());
     }
 
-    /// Returns the locations in order of preference. A container's own file system is deleted with the container, so it
-    /// comes last.
+    /// Returns the locations in order of preference. A container's own file system is deleted with
+    /// the container, so it comes last.
     private SidePlaces byPreference() {
         Comparator<Path> order =
                 Comparator.comparing(

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Kills a `pg_rewind` that has outlived its task, and waits for a source that has frozen. The kernel of such a host
-/// still answers TCP keepalives, so the program would wait forever.
+/// Kills a `pg_rewind` that has outlived its task, and waits for a source that has frozen. The
+/// kernel of such a host still answers TCP keepalives, so the program would wait forever.
 final class StalledRewind {
 
     private static final Duration IDLE = Duration.ofSeconds(3);
@@ -34,14 +34,14 @@ final class StalledRewind {
         this.role = role;
     }
 
-    /// If the divergence check has failed, the standby is started without an upstream. The leader is then taken to be
-    /// the server of the last attempted check.
+    /// If the divergence check has failed, the standby is started without an upstream. The leader
+    /// is then taken to be the server of the last attempted check.
     void killIfStalledBeforeStart() throws InterruptedException {
         killIfStalled(role.lastCompared());
     }
 
-    /// Killing `pg_rewind` may force a new clone. So it is killed only if another server leads by now, the program is
-    /// idle, and its own source does not respond.
+    /// Killing `pg_rewind` may force a new clone. So it is killed only if another server leads by
+    /// now, the program is idle, and its own source does not respond.
     void killIfStalled(Upstream leader) throws InterruptedException {
         ServerAddress wanted = source.address(leader);
         List<OsProcess> programs = wanted == null ? List.of() : orphans.all();
@@ -57,7 +57,9 @@ final class StalledRewind {
         do {
             Wait.pause(SAMPLE);
             stalled = meter.stalled();
-        } while (!stalled.isZero() && stalled.compareTo(IDLE) < 0 && orphans.obstacle().isPresent());
+        } while (!stalled.isZero()
+                && stalled.compareTo(IDLE) < 0
+                && orphans.obstacle().isPresent());
         if (stalled.compareTo(IDLE) >= 0 && !source.responds(used)) {
             orphans.killRewind(
                     "it makes no progress, and its source " + used.urlForm() + " does not respond");

@@ -31,7 +31,8 @@ record TimelineStart(Timeline timeline, Lsn fork, Lsn end) {
     boolean differs(DataDirectory data, long segmentSize, RemoteSession replication)
             throws SQLException, InterruptedException {
         long offset = fork.value() % segmentSize;
-        int length = (int) Math.min(Math.min(COMPARED_BYTES, end.minus(fork)), segmentSize - offset);
+        int length =
+                (int) Math.min(Math.min(COMPARED_BYTES, end.minus(fork)), segmentSize - offset);
         ByteBuffer ours =
                 length <= 0
                         ? null

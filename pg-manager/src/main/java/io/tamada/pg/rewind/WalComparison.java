@@ -55,8 +55,9 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
     /// The first WAL of the local timeline, which both servers have written.
     public record Start(Lsn from, Lsn to) {}
 
-    /// Returns the range of WAL that must be compared byte by byte for [#verdict]; null if none. Two timelines can have
-    /// the same number and start position, and differ only in their first record.
+    /// Returns the range of WAL that must be compared byte by byte for [#verdict]; null if none.
+    /// Two timelines can have the same number and start position, and differ only in their first
+    /// record.
     public @Nullable Start startToCompare() {
         Lsn end = source.timeline.equals(local.timeline) ? source.position : fork();
         return ours == null || ours.isEmpty() || end == null || verdictFromHistory() != null
@@ -83,9 +84,10 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
 
     /// @param startDiffers whether the bytes of [#startToCompare] differ
     /// @param endOfWal the end of the local WAL; null if it is unknown or not needed
-    /// @param mayHaveUnreplayedDivergence whether a standby may have WAL that the source lacks, such as past one of
-    ///   [#forks]
-    public Divergence verdict(boolean startDiffers, @Nullable Lsn endOfWal, boolean mayHaveUnreplayedDivergence) {
+    /// @param mayHaveUnreplayedDivergence whether a standby may have WAL that the source lacks,
+    ///   such as past one of [#forks]
+    public Divergence verdict(
+            boolean startDiffers, @Nullable Lsn endOfWal, boolean mayHaveUnreplayedDivergence) {
         Divergence replayed = verdict(startDiffers, endOfWal);
         // Until the standby has replayed that WAL, pg_rewind would find nothing to do.
         return mayHaveUnreplayedDivergence && replayed instanceof Divergence.None
@@ -93,7 +95,8 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
                 : replayed;
     }
 
-    /// Decides only by the WAL up to the local position, without regard to WAL that is not replayed yet.
+    /// Decides only by the WAL up to the local position, without regard to WAL that is not replayed
+    /// yet.
     public Divergence verdict(boolean startDiffers, @Nullable Lsn endOfWal) {
         Divergence early = verdictFromHistory();
         if (early != null) {

@@ -40,7 +40,7 @@ public final class ClosedStandby {
     /// A standby that was seen consistent, but refusing connections.
     ///
     /// @param closed whether that has lasted long enough to be certain. It then stays true until
-    ///     the server accepts connections
+    ///   the server accepts connections
     private record RefusalPeriod(OsProcess startup, long sinceNanos, boolean closed) {}
 
     private final AtomicReference<@Nullable RefusalPeriod> refusalPeriod = new AtomicReference<>();
@@ -60,7 +60,7 @@ public final class ClosedStandby {
     /// Examines a server that refuses connections.
     ///
     /// @return null while it is not consistent, is replaying the WAL that it started with, or may
-    ///     be about to accept connections
+    ///   be about to accept connections
     public @Nullable Wal examine(long nowNanos) throws InterruptedException {
         OsProcess startup =
                 instance.data().hasStandbySignal()
@@ -83,7 +83,8 @@ public final class ClosedStandby {
         }
         long since = known == null ? nowNanos : known.sinceNanos();
         boolean lasts = nowNanos - since >= OPENS_WITHIN.toNanos();
-        refusalPeriod.compareAndSet(before, wal == null ? null : new RefusalPeriod(startup, since, lasts));
+        refusalPeriod.compareAndSet(
+                before, wal == null ? null : new RefusalPeriod(startup, since, lasts));
         return lasts ? wal : null;
     }
 

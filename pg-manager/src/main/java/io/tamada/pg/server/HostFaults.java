@@ -74,7 +74,8 @@ public final class HostFaults {
         long time = SPAWN_HELPER.toFile().lastModified();
         String problem = null;
         if (time != helperTime) {
-            CommandResult result = runner.run(Command.of("/bin/sh", "-c", ":"), Binaries.SHORT_TIMEOUT);
+            CommandResult result =
+                    runner.run(Command.of("/bin/sh", "-c", ":"), Binaries.SHORT_TIMEOUT);
             if (result.succeeded()) {
                 helperTime = time;
             } else {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class OrderedSettings {
 
     /// @param configured whether `cluster` comes from an order, and is not just the last known
-    ///     configuration
+    ///   configuration
     /// @param synchronousNames null if the user's value applies
     /// @param feedbackNeeded whether logical slots need `hot_standby_feedback`
     public record OrderedValues(
@@ -36,7 +36,8 @@ public final class OrderedSettings {
         orders.updateAndGet(o ->
                 o.configured()
                         ? o
-                        : new OrderedValues(cluster, false, o.synchronousNames(), o.feedbackNeeded()));
+                        : new OrderedValues(
+                                cluster, false, o.synchronousNames(), o.feedbackNeeded()));
     }
 
     /// Sets the dynamic configuration. If the first one ordered has no synchronous mode, the
@@ -67,8 +68,9 @@ public final class OrderedSettings {
     /// @return true if this is a change
     public boolean needFeedback(boolean needed) {
         OrderedValues before =
-                orders.getAndUpdate(
-                        o -> new OrderedValues(o.cluster(), o.configured(), o.synchronousNames(), needed));
+                orders.getAndUpdate(o ->
+                        new OrderedValues(
+                                o.cluster(), o.configured(), o.synchronousNames(), needed));
         return before.feedbackNeeded() != needed;
     }
 }

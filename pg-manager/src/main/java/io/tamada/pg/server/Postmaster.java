@@ -415,7 +415,8 @@ public final class Postmaster {
 
     /// Whether children of a dead postmaster are left, which could still acknowledge a commit.
     public boolean hasOrphans() {
-        return serverProcesses().stream().anyMatch(process -> ServerIdentity.isOrphan(process, programs));
+        return serverProcesses().stream()
+                .anyMatch(process -> ServerIdentity.isOrphan(process, programs));
     }
 
     /// Kills what is left of the server, unless a postmaster is running.
@@ -451,7 +452,9 @@ public final class Postmaster {
     ///
     /// @return true if it is certain that no process of the server is running
     public boolean fence(Duration timeout) {
-        return stopTracked(timeout) && (search() == null || stopTracked(timeout)) && killAll(this::serverProcesses);
+        return stopTracked(timeout)
+                && (search() == null || stopTracked(timeout))
+                && killAll(this::serverProcesses);
     }
 
     private boolean stopTracked(Duration timeout) {

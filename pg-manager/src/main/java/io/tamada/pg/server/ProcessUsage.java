@@ -26,7 +26,8 @@ public record ProcessUsage(long ticks, long bytes, char state) {
             return NONE;
         }
         long ticks = Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum();
-        return new ProcessUsage(ticks, sum(read(process, "io"), "rchar:", "wchar:"), fields[0].charAt(0));
+        return new ProcessUsage(
+                ticks, sum(read(process, "io"), "rchar:", "wchar:"), fields[0].charAt(0));
     }
 
     /// Returns the number of context switches. It stays constant while the process does not run.

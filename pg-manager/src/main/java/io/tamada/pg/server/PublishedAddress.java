@@ -46,8 +46,8 @@ public final class PublishedAddress {
     }
 
     /// @param before the address last published for the running server; null after a start of the
-    ///     agent. In that case, a host or port that `connect` shares with `listen` is replaced by
-    ///     the server's actual one
+    ///   agent. In that case, a host or port that `connect` shares with `listen` is replaced by the
+    ///   server's actual one
     static ServerAddress select(
             ServerAddress listen,
             ServerAddress connect,

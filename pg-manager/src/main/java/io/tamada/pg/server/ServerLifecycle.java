@@ -24,7 +24,8 @@ public final class ServerLifecycle {
         static final Delay NONE = new Delay(null, null);
     }
 
-    private final AtomicReference<PostmasterState> postmasterState = new AtomicReference<>(new PostmasterState(null, null, null));
+    private final AtomicReference<PostmasterState> postmasterState =
+            new AtomicReference<>(new PostmasterState(null, null, null));
     private final AtomicReference<Delay> delay = new AtomicReference<>(Delay.NONE);
 
     public void launched(long nanos) {
@@ -46,7 +47,8 @@ public final class ServerLifecycle {
 
     /// Called by every probe that finds the server running.
     public void seenUp(OsProcess server) {
-        postmasterState.updateAndGet(l -> new PostmasterState(server, l.leaving(), l.startFailure()));
+        postmasterState.updateAndGet(
+                l -> new PostmasterState(server, l.leaving(), l.startFailure()));
     }
 
     /// Records a planned stop, so that the exit is not treated as a crash.

@@ -22,7 +22,8 @@ public final class ServerProcesses {
     private static final Pattern CHECKPOINTER = auxiliary("checkpointer");
     private static final Pattern ARCHIVER = auxiliary("archiver");
     private static final Pattern RECEIVER = auxiliary("wal ?receiver");
-    private static final Pattern NOT_AWAITED_BY_SHUTDOWN = auxiliary("logger|syslogger|archiver|stats collector");
+    private static final Pattern NOT_AWAITED_BY_SHUTDOWN =
+            auxiliary("logger|syslogger|archiver|stats collector");
     private static final Pattern SENDER = Pattern.compile(": wal ?sender (?!.*: )");
 
     /// Matches the word after the client address in a backend's title, which may be empty.

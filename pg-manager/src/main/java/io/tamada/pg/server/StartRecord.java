@@ -56,7 +56,8 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
         try {
             ConfigDocument file =
                     ConfigDocument.of(
-                            Json.parseObject(InputReader.stored(SideFile.START_RECORD.of(data.root()))));
+                            Json.parseObject(
+                                    InputReader.stored(SideFile.START_RECORD.of(data.root()))));
             if (!name.value().equals(file.at("member"))) {
                 return null;
             }

@@ -93,7 +93,9 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
             p.put("hot_standby_feedback", "on");
         }
         PendingRestart raised =
-                now.control() == null ? PendingRestart.NONE : raiseToControlFileLimits(p, now.control());
+                now.control() == null
+                        ? PendingRestart.NONE
+                        : raiseToControlFileLimits(p, now.control());
         return new Parameters(p, raised, problems);
     }
 
@@ -187,7 +189,8 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
 
     /// A standby cannot start with lower limits than its primary had, so higher values from the
     /// control file are kept for now.
-    private static PendingRestart raiseToControlFileLimits(Map<String, String> p, Map<String, String> control) {
+    private static PendingRestart raiseToControlFileLimits(
+            Map<String, String> p, Map<String, String> control) {
         Map<String, PendingRestart.Change> changes = new TreeMap<>();
         ControlledParameter.IN_CONTROL_FILE.forEach((name, controlled) -> {
             OptionalLong had = Values.integer(control.get(name));

@@ -164,7 +164,8 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         return all;
     }
 
-    private static Map<String, String> recoveryParametersIn(@Nullable Map<String, String> parameters) {
+    private static Map<String, String> recoveryParametersIn(
+            @Nullable Map<String, String> parameters) {
         Map<String, String> found = new TreeMap<>();
         if (parameters != null) {
             parameters.forEach((name, value) -> found.put(name.toLowerCase(Locale.ROOT), value));
@@ -177,7 +178,10 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
     public static List<String> problems(ServerSettings settings, ClusterSettings cluster) {
         Map<String, String> delays = new TreeMap<>();
         putIfPresent(delays, "postgresql.recovery_conf", settings.recoveryConf.get(DELAY));
-        putIfPresent(delays, "postgresql.parameters", recoveryParametersIn(settings.parameters.base()).get(DELAY));
+        putIfPresent(
+                delays,
+                "postgresql.parameters",
+                recoveryParametersIn(settings.parameters.base()).get(DELAY));
         settings.parameters
                 .byRole()
                 .forEach((role, variant) ->
@@ -223,7 +227,8 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
 
     /// Translates the settings to the names that this version uses. Unknown settings are dropped,
     /// because they would prevent startup.
-    private static Map<String, String> withNamesOfVersion(Map<String, String> given, PgVersion version) {
+    private static Map<String, String> withNamesOfVersion(
+            Map<String, String> given, PgVersion version) {
         Map<String, String> result = new TreeMap<>();
         given.forEach((name, value) -> {
             switch (name) {

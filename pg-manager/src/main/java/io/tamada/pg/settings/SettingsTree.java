@@ -22,7 +22,8 @@ public final class SettingsTree {
         this.document = document;
     }
 
-    public IllegalArgumentException invalidValue(String key, @Nullable Object value, String expected) {
+    public IllegalArgumentException invalidValue(
+            String key, @Nullable Object value, String expected) {
         return new IllegalArgumentException(
                 path + "." + key + ": '" + value + "' is not " + expected);
     }
@@ -84,7 +85,8 @@ public final class SettingsTree {
         }
         OptionalLong number = Values.seconds(value);
         if (number.isEmpty() || !key.allows(number.getAsLong())) {
-            throw invalidValue(key.leaf(), value, "a number from " + key.min() + " to " + key.max());
+            throw invalidValue(
+                    key.leaf(), value, "a number from " + key.min() + " to " + key.max());
         }
         return number.getAsLong();
     }

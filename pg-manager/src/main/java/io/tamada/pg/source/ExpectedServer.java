@@ -10,8 +10,8 @@ import java.time.Instant;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The facts that distinguish one member's server from those of the other members, which all have the same system
-/// identifier.
+/// The facts that distinguish one member's server from those of the other members, which all have
+/// the same system identifier.
 ///
 /// @param connUrl the address that the member publishes
 /// @param started when its postmaster was started; null if unknown
@@ -22,8 +22,8 @@ public record ExpectedServer(
         boolean inRecovery,
         @Nullable Instant started,
         Set<MemberName> others) {
-    /// Compares the connected server with the expected one. It uses `SHOW`, because a replication connection accepts no
-    /// queries.
+    /// Compares the connected server with the expected one. It uses `SHOW`, because a replication
+    /// connection accepts no queries.
     ///
     /// @return how the server differs; null if it may be the expected one
     @Nullable String differenceFrom(RemoteSession replication) throws SQLException {

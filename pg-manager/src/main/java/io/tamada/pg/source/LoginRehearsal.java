@@ -88,7 +88,8 @@ public final class LoginRehearsal {
         return Sql.open(superuserAt(address));
     }
 
-    /// Whether `psql` can log in as the superuser, after [#connectAsSuperuser] has failed with the given error.
+    /// Whether `psql` can log in as the superuser, after [#connectAsSuperuser] has failed with the
+    /// given error.
     public boolean libpqAdmitsSuperuser(ServerAddress address, SQLException failure) {
         if (Sql.isTimeout(failure)
                 || (Sql.isPasswordRefused(failure) && settings.superuser.password() != null)) {
@@ -101,7 +102,8 @@ public final class LoginRehearsal {
         }
     }
 
-    /// Uses a long timeout, because the first login also loads the driver and TLS, which is slow on a busy host.
+    /// Uses a long timeout, because the first login also loads the driver and TLS, which is slow on
+    /// a busy host.
     private Sql.Target superuserAt(ServerAddress address) {
         Sql.Target local = logins.local();
         return (address.equals(local.address())
@@ -159,8 +161,9 @@ public final class LoginRehearsal {
         @Nullable String run(RemoteSession session) throws SQLException;
     }
 
-    /// Runs the query, and repeats the login with libpq if it was made with the JDBC driver. PostgreSQL's programs use
-    /// libpq, which is stricter about key files, revocation lists and environment variables.
+    /// Runs the query, and repeats the login with libpq if it was made with the JDBC driver.
+    /// PostgreSQL's programs use libpq, which is stricter about key files, revocation lists and
+    /// environment variables.
     private @Nullable String attempt(Sql.Target target, Query query) throws SQLException {
         String result;
         try (RemoteSession session = logins.open(target)) {

@@ -65,7 +65,8 @@ public final class RemoteWal {
         }
     }
 
-    /// Renames a downloaded segment to its final name, and marks it as archived, because the leader archives it.
+    /// Renames a downloaded segment to its final name, and marks it as archived, because the leader
+    /// archives it.
     public static void install(Path download, String name) throws IOException {
         Files.write(download.resolveSibling("archive_status").resolve(name + ".done"), new byte[0]);
         Files.move(download, download.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);

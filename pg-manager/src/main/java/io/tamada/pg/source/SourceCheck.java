@@ -103,15 +103,15 @@ public final class SourceCheck {
         }
     }
 
-    /// Checks that the server is a primary, with an open replication connection. A second login, if one is needed, gets
-    /// the long timeout of a repair.
+    /// Checks that the server is a primary, with an open replication connection. A second login, if
+    /// one is needed, gets the long timeout of a repair.
     public Optional<Finding> refusalForRepair(ServerAddress address, RemoteSession replication)
             throws SQLException {
         return refusal(logins.asRewind(address).forRepair(), replication);
     }
 
-    /// Checks that the server is a primary, with an open replication connection, for a caller that cannot wait for a
-    /// slow login.
+    /// Checks that the server is a primary, with an open replication connection, for a caller that
+    /// cannot wait for a slow login.
     public Optional<Finding> refusal(ServerAddress address, RemoteSession replication)
             throws SQLException {
         return refusal(logins.asRewind(address), replication);
@@ -180,8 +180,8 @@ public final class SourceCheck {
                         ""));
     }
 
-    /// Runs a checkpoint in a second session with a longer timeout. That session uses the driver or libpq, as the given
-    /// one does.
+    /// Runs a checkpoint in a second session with a longer timeout. That session uses the driver or
+    /// libpq, as the given one does.
     private boolean checkpoint(ServerAddress address, RemoteSession existing)
             throws SQLException, InterruptedException {
         Duration timeout = Duration.ofMinutes(30);
@@ -195,8 +195,8 @@ public final class SourceCheck {
         }
     }
 
-    /// Whether the server still responds. The session that waits for the checkpoint would not notice that the host is
-    /// lost.
+    /// Whether the server still responds. The session that waits for the checkpoint would not
+    /// notice that the host is lost.
     private static boolean responds(RemoteSession session) {
         try {
             return session.one("SELECT 1") != null;

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the source server's data directory through the SQL functions that `pg_rewind` uses. These functions follow
-/// symbolic links, and do not distinguish a special file from an empty one.
+/// Reads the source server's data directory through the SQL functions that `pg_rewind` uses. These
+/// functions follow symbolic links, and do not distinguish a special file from an empty one.
 public record SourceDataDirectory(RemoteSession session) {
 
     /// The timeout that the session needs for [#unreadable] and [#tableBytes].
@@ -77,7 +77,8 @@ public record SourceDataDirectory(RemoteSession session) {
     ///
     /// @return the obstacle to a rewind if the server cannot read a file or directory
     public Optional<Finding> unreadable() throws SQLException {
-        // Fail here if the role lacks a privilege. That error has the same SQLSTATE as an unreadable file, and must not
+        // Fail here if the role lacks a privilege. That error has the same SQLSTATE as an
+        // unreadable file, and must not
         // be mistaken for one.
         session.rows(
                 "SELECT pg_read_binary_file('PG_VERSION', 0, 0, true), pg_stat_file('PG_VERSION', true), pg_ls_dir('pg_tblspc', true, false)");
@@ -99,8 +100,8 @@ public record SourceDataDirectory(RemoteSession session) {
         }
     }
 
-    /// Returns the bytes that a base backup copies from the default tablespace, which excludes unlogged and temporary
-    /// tables.
+    /// Returns the bytes that a base backup copies from the default tablespace, which excludes
+    /// unlogged and temporary tables.
     public long tableBytes() throws SQLException {
         String bytes =
                 session.one(

@@ -21,7 +21,8 @@ public record DriverSession(Connection connection) implements RemoteSession {
     public List<Row> rows(String sql) throws SQLException {
         List<Row> rows = new ArrayList<>();
         try (Statement statement = connection.createStatement();
-                ResultSet result = statement.executeQuery(XlogNames.translate(major() * 10_000, sql))) {
+                ResultSet result =
+                        statement.executeQuery(XlogNames.translate(major() * 10_000, sql))) {
             while (result.next()) {
                 List<@Nullable String> values = new ArrayList<>();
                 for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {

@@ -46,8 +46,8 @@ final class PendingLogins {
     /// succeeded.
     private final Map<Kind, List<CompletableFuture<Connection>>> overdue = new HashMap<>();
 
-    /// @param toleratedPending how many earlier logins of the same kind may still be open without delaying
-    ///   this one
+    /// @param toleratedPending how many earlier logins of the same kind may still be open without
+    ///   delaying this one
     Connection open(Sql.Target target, Duration timeout, int toleratedPending, Login login)
             throws SQLException {
         Kind kind =

@@ -195,7 +195,8 @@ public final class Sql {
         }
     }
 
-    private static Connection open(Target target, Properties p, int toleratedPending) throws SQLException {
+    private static Connection open(Target target, Properties p, int toleratedPending)
+            throws SQLException {
 
         p.setProperty("user", target.role().usernameOrSystemUser());
         if (target.role().password() != null) {
@@ -313,7 +314,8 @@ public final class Sql {
 
     private static String forServer(Connection connection, String sql) throws SQLException {
         // The version is known from connection startup, so this needs no round trip.
-        return XlogNames.translate(connection.getMetaData().getDatabaseMajorVersion() * 10_000, sql);
+        return XlogNames.translate(
+                connection.getMetaData().getDatabaseMajorVersion() * 10_000, sql);
     }
 
     public static void closeQuietly(@Nullable Connection connection) {

@@ -3,11 +3,12 @@ package io.tamada.pg.task;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which sessions to terminate while a recovery conflict holds up a standby's replay at one WAL record.
+/// Decides which sessions to terminate while a recovery conflict holds up a standby's replay at one
+/// WAL record.
 ///
-/// The holders of a lock and of an old snapshot can be identified. PostgreSQL does not show who pins a buffer, or which
-/// transaction had such a snapshot earlier. If replay stays at the record, the oldest transactions of its database are
-/// therefore terminated, twice as many each time.
+/// The holders of a lock and of an old snapshot can be identified. PostgreSQL does not show who
+/// pins a buffer, or which transaction had such a snapshot earlier. If replay stays at the record,
+/// the oldest transactions of its database are therefore terminated, twice as many each time.
 ///
 /// @param position the LSN at which replay waits
 /// @param sinceNanos when replay was first seen there, or when sessions were last terminated
@@ -21,12 +22,13 @@ public record BlockerPlan(String position, long sinceNanos, long nextBatchSize) 
     /// unlimited.
     public static final Duration PROMOTION_GRACE = Duration.ofSeconds(2);
 
-    /// How long the startup process may need to notice that a transaction has ended. It checks at least once a second.
+    /// How long the startup process may need to notice that a transaction has ended. It checks at
+    /// least once a second.
     private static final Duration STARTUP_RECHECK_TIME = Duration.ofMillis(1200);
 
     /// @param identified whether a session is known to block replay, or is still exiting
-    /// @param startupSleeps false while the startup process waits for a CPU, and so may not have noticed that the
-    ///     conflict is gone
+    /// @param startupSleeps false while the startup process waits for a CPU, and so may not have
+    ///   noticed that the conflict is gone
     public record Facts(boolean identified, boolean startupSleeps, long nowNanos) {}
 
     public sealed interface Step {
@@ -48,7 +50,8 @@ public record BlockerPlan(String position, long sinceNanos, long nextBatchSize) 
         if (facts.identified()) {
             return new Step.EndIdentified();
         }
-        return facts.startupSleeps() && facts.nowNanos() - sinceNanos >= STARTUP_RECHECK_TIME.toNanos()
+        return facts.startupSleeps()
+                        && facts.nowNanos() - sinceNanos >= STARTUP_RECHECK_TIME.toNanos()
                 ? new Step.EndOldest(nextBatchSize)
                 : new Step.Wait();
     }

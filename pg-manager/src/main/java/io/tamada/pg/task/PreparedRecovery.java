@@ -65,17 +65,20 @@ final class PreparedRecovery {
         programs = instance.programs();
     }
 
-    /// Checks that the data may start as a standby. Recovery playbooks restore every member to the target, and promote
-    /// one. The others may then follow it, so this fetches the history file of its new timeline for them.
+    /// Checks that the data may start as a standby. Recovery playbooks restore every member to the
+    /// target, and promote one. The others may then follow it, so this fetches the history file of
+    /// its new timeline for them.
     ///
     /// @return why the data must not start as a standby
-    Optional<Finding> checkCanBecomeStandby(Upstream upstream) throws IOException, InterruptedException {
+    Optional<Finding> checkCanBecomeStandby(Upstream upstream)
+            throws IOException, InterruptedException {
         String target = target();
         if (target == null) {
             return Optional.empty();
         }
         String unknown = "";
-        // A standby is started without an upstream until it is known whether it has diverged from the leader.
+        // A standby is started without an upstream until it is known whether it has diverged from
+        // the leader.
         Upstream source = upstream.isNone() ? role.lastCompared() : upstream;
         try {
             if (isOnLaterTimeline(source, upstream.isNone())) {

@@ -134,8 +134,9 @@ final class Promotion {
 
     // Step 2: choose the timeline from which the new one forks.
 
-    /// Former primaries may have created later timelines, and the standby gets time to reach them through the archive.
-    /// If it cannot, it is restarted on its own timeline, where it also replays the WAL that those timelines left out.
+    /// Former primaries may have created later timelines, and the standby gets time to reach them
+    /// through the archive. If it cannot, it is restarted on its own timeline, where it also
+    /// replays the WAL that those timelines left out.
     ///
     /// @return false if that restart has failed
     private boolean chooseTimeline(
@@ -172,7 +173,8 @@ final class Promotion {
             return TaskResult.success();
         }
         Files.deleteIfExists(file);
-        // The server may have seen the file, so the failure is retryable. A final failure would mean to the policy that
+        // The server may have seen the file, so the failure is retryable. A final failure would
+        // mean to the policy that
         // no promotion has begun.
         return new TaskResult.Failed(
                 held ? "PostgreSQL is not running: not promoted" : LEASE_LOST, true);

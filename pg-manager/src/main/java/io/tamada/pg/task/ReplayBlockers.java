@@ -19,15 +19,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Terminates the sessions that block WAL replay, as a [BlockerPlan] decides. PostgreSQL does not name these sessions,
-/// but `pg_locks` shows who holds a lock, and the next WAL record shows which snapshots are too old.
+/// Terminates the sessions that block WAL replay, as a [BlockerPlan] decides. PostgreSQL does not
+/// name these sessions, but `pg_locks` shows who holds a lock, and the next WAL record shows which
+/// snapshots are too old.
 ///
 /// This class is not thread-safe.
 final class ReplayBlockers {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
-    /// Finds the database OID in a record's description. It does not match OID 0, which stands for the shared catalogs.
+    /// Finds the database OID in a record's description. It does not match OID 0, which stands for
+    /// the shared catalogs.
     private static final Pattern DATABASE = Pattern.compile("rel:? \\d+/([1-9]\\d*)/");
 
     private static final Pattern HORIZON =
@@ -89,7 +91,9 @@ final class ReplayBlockers {
         Step step =
                 now.next(
                         new BlockerPlan.Facts(
-                                sql.one(identified) != null, isStartupProcessSleeping(), instance.time().nanos()));
+                                sql.one(identified) != null,
+                                isStartupProcessSleeping(),
+                                instance.time().nanos()));
         List<String> ended =
                 switch (step) {
                     case Step.Wait() -> List.of();
@@ -113,7 +117,8 @@ final class ReplayBlockers {
                 Action.END_REPLAY_BLOCKERS, why, Effects.terminate(sql::one, sessions));
     }
 
-    /// On a busy host, the startup process may be waiting for a CPU, and so may not have checked the conflict again.
+    /// On a busy host, the startup process may be waiting for a CPU, and so may not have checked
+    /// the conflict again.
     private boolean isStartupProcessSleeping() {
         OsProcess startup = ServerProcesses.listedStartup(instance.postmaster());
         return startup == null || startup.isSleeping();
@@ -121,7 +126,8 @@ final class ReplayBlockers {
 
     private static String oldSnapshotCondition(String record) {
         Matcher horizon = HORIZON.matcher(record);
-        // A FREEZE_PAGE record with a cutoff affects only transactions strictly older than the cutoff.
+        // A FREEZE_PAGE record with a cutoff affects only transactions strictly older than the
+        // cutoff.
         String older = record.startsWith("FREEZE_PAGE cutoff") ? ">" : ">=";
         return horizon.find()
                 ? "age(backend_xmin) %s age('%s'::xid)".formatted(older, horizon.group(1))

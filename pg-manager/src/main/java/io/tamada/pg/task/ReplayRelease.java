@@ -15,12 +15,12 @@ import java.time.Duration;
 
 /// Lets a standby's replay go on after a pause or a conflict with queries.
 final class ReplayRelease {
-    /// The longest time that one order keeps terminating sessions. The policy repeats the order for as long as commits
-    /// wait.
+    /// The longest time that one order keeps terminating sessions. The policy repeats the order for
+    /// as long as commits wait.
     private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(10);
 
-    /// How long to watch for another conflict. Unreplayed WAL may hold more, and each would otherwise wait for the next
-    /// order.
+    /// How long to watch for another conflict. Unreplayed WAL may hold more, and each would
+    /// otherwise wait for the next order.
     private static final Duration NEXT_CONFLICT_WAIT = Duration.ofMillis(500);
 
     private final TimeSource time;

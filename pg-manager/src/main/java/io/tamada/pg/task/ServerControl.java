@@ -21,12 +21,12 @@ import io.tamada.pg.replication.Replication;
 import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.FenceCounter;
 import io.tamada.pg.server.ConfigFileState;
+import io.tamada.pg.server.FenceCounter;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.PgInstance;
-import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerLifecycle;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.PersistentSession;
@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// Starts, stops, restarts and promotes the server, as `pg_ctl` does. The steps are in
 /// [ServerStart], [ServerStop], [ServerRestart] and [Promotion].
 ///
-/// The parameter `fence` is the count of [FenceCounter] at the beginning of the task. No postmaster is
-/// launched if the member has been fenced since then.
+/// The parameter `fence` is the count of [FenceCounter] at the beginning of the task. No postmaster
+/// is launched if the member has been fenced since then.
 public final class ServerControl {
 
     private final ServerStart start;

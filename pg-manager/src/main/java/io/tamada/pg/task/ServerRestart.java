@@ -14,7 +14,8 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Restarts the server in its current role. If a check shows that it would not start again, it is left running.
+/// Restarts the server in its current role. If a check shows that it would not start again, it is
+/// left running.
 final class ServerRestart {
 
     private final PgInstance instance;

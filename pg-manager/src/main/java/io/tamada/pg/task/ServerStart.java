@@ -28,15 +28,15 @@ import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.FenceCounter;
 import io.tamada.pg.server.ConfigFileState;
+import io.tamada.pg.server.FenceCounter;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.LockFiles;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
@@ -58,8 +58,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Starts the server and waits until it accepts connections, as `pg_ctl start --wait` does.
 ///
-/// The parameter `fence` is the count of [FenceCounter] at the beginning of the task. No postmaster is
-/// launched if the member has been fenced since then.
+/// The parameter `fence` is the count of [FenceCounter] at the beginning of the task. No postmaster
+/// is launched if the member has been fenced since then.
 final class ServerStart {
 
     private static final System.Logger LOG = System.getLogger(ServerStart.class.getName());
@@ -257,7 +257,8 @@ final class ServerStart {
                                     MemberRole.REPLICA,
                                     RecoverySettings.pointInTime(recoveryConf, version),
                                     false);
-                    case StartMode.ExistingRecoverySettings() -> configuration.writeKeepingRecoverySettings();
+                    case StartMode.ExistingRecoverySettings() ->
+                            configuration.writeKeepingRecoverySettings();
                 };
         logins.removeTemporaryRule();
         return parameters;
@@ -318,7 +319,8 @@ final class ServerStart {
             throws IOException, InterruptedException {
         LockFiles locks = new LockFiles(data, postmaster);
         locks.removeEmptyPidFile();
-        locks.removeStaleSocketLocks(socketDirectories(parameters), instance.settings().listen.firstPort());
+        locks.removeStaleSocketLocks(
+                socketDirectories(parameters), instance.settings().listen.firstPort());
     }
 
     /// Prefers the value that was just written, because running `postgres -C` takes longer.
@@ -453,7 +455,8 @@ final class ServerStart {
 
     // The ways in which a start fails.
 
-    /// Reports that the postmaster could not be launched. Such a failure is no sign of damaged data.
+    /// Reports that the postmaster could not be launched. Such a failure is no sign of damaged
+    /// data.
     private TaskResult notLaunched(IOException e, long fence) {
         String problem = "could not start PostgreSQL: " + e;
         run.failedToStart(problem);

@@ -28,9 +28,9 @@ import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerAlarms;
+import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.sql.PersistentSession;
@@ -61,7 +61,8 @@ final class ServerStop {
     private static final Duration CONTROL_FILE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(5);
 
-    /// How long to wait for the remaining processes. The logging collector exits just after the postmaster.
+    /// How long to wait for the remaining processes. The logging collector exits just after the
+    /// postmaster.
     private static final Duration LAST_PROCESSES_TIMEOUT = Duration.ofMillis(200);
 
     /// The disconnection of logical consumers is reported for this long.
@@ -162,7 +163,8 @@ final class ServerStop {
         // From here on, the exit of the postmaster does not count as a crash.
         run.expectStop(running.process());
         MemberRole formerRole = role.current();
-        if (!shutDown(running.process(), options, plan) || !postmaster.awaitEnd(LAST_PROCESSES_TIMEOUT)) {
+        if (!shutDown(running.process(), options, plan)
+                || !postmaster.awaitEnd(LAST_PROCESSES_TIMEOUT)) {
             return NOT_STOPPED;
         }
         reportStopped(formerRole, options, progress);
@@ -337,7 +339,8 @@ final class ServerStop {
         }
 
         private Deadline nextCheck() {
-            return Deadline.after(time, plan.nextCheckIn(Duration.ofNanos(time.nanos() - startNanos)));
+            return Deadline.after(
+                    time, plan.nextCheckIn(Duration.ofNanos(time.nanos() - startNanos)));
         }
 
         /// Notifies listeners as soon as the shutdown checkpoint is on disk. The server keeps
@@ -378,8 +381,9 @@ final class ServerStop {
                             .toList());
         }
 
-        /// Returns the processes that the shutdown is waiting for. A process is included only if it was in the previous
-        /// sample too, which excludes the backends of refused clients. The postmaster waits for the archiver last.
+        /// Returns the processes that the shutdown is waiting for. A process is included only if it
+        /// was in the previous sample too, which excludes the backends of refused clients. The
+        /// postmaster waits for the archiver last.
         private List<OsProcess> awaitedProcesses() {
             List<OsProcess> now = ServerProcesses.awaitedByShutdown(postmaster);
             List<OsProcess> before = Objects.requireNonNullElse(lastAwaited, now);

@@ -5,34 +5,37 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when to intervene in a shutdown. A fast shutdown may take any time while it makes progress. If it stalls,
-/// the WAL senders that block it are terminated; their consumers lose nothing, because the slots remain. An immediate
-/// shutdown and SIGKILL come last.
+/// Decides when to intervene in a shutdown. A fast shutdown may take any time while it makes
+/// progress. If it stalls, the WAL senders that block it are terminated; their consumers lose
+/// nothing, because the slots remain. An immediate shutdown and SIGKILL come last.
 ///
-/// @param timeout how long each shutdown mode may take; null to escalate a fast shutdown only if it stalls
+/// @param timeout how long each shutdown mode may take; null to escalate a fast shutdown only if it
+///   stalls
 /// @param stallLimit how long a fast shutdown may make no progress at all
-/// @param toAnotherSite whether a standby cluster takes over. If it is disconnected, it cannot fetch the rest of the
-///     WAL later, so its WAL sender may stall for longer.
+/// @param toAnotherSite whether a standby cluster takes over. If it is disconnected, it cannot
+///   fetch the rest of the WAL later, so its WAL sender may stall for longer.
 public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean toAnotherSite) {
 
-    /// How often the shutdown is checked. A WAL sender whose socket is full needs a second signal, because after the
-    /// first it waits to send its error message.
+    /// How often the shutdown is checked. A WAL sender whose socket is full needs a second signal,
+    /// because after the first it waits to send its error message.
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
-    /// How long WAL senders may stall the shutdown before its checkpoint. PostgreSQL writes that checkpoint only when
-    /// every logical consumer has confirmed all WAL, and every other sender has sent it.
+    /// How long WAL senders may stall the shutdown before its checkpoint. PostgreSQL writes that
+    /// checkpoint only when every logical consumer has confirmed all WAL, and every other sender
+    /// has sent it.
     private static final Duration STALL_BEFORE_CHECKPOINT = Duration.ofSeconds(2);
 
-    /// How long WAL senders may stall the shutdown after its checkpoint. PostgreSQL waits until every standby has
-    /// confirmed that checkpoint.
+    /// How long WAL senders may stall the shutdown after its checkpoint. PostgreSQL waits until
+    /// every standby has confirmed that checkpoint.
     private static final Duration STALL_AFTER_CHECKPOINT = Duration.ofSeconds(5);
 
-    /// How long the archiver may go on after the shutdown checkpoint. PostgreSQL waits until all WAL is archived, while
-    /// clients may be waiting for this server.
+    /// How long the archiver may go on after the shutdown checkpoint. PostgreSQL waits until all
+    /// WAL is archived, while clients may be waiting for this server.
     private static final Duration ARCHIVER_GRACE = Duration.ofSeconds(3);
 
-    /// How long an idle WAL receiver may delay the shutdown. In recent minor releases, a WAL receiver that waits for
-    /// its upstream to catch up ignores a fast shutdown for a minute. It has nothing to flush.
+    /// How long an idle WAL receiver may delay the shutdown. In recent minor releases, a WAL
+    /// receiver that waits for its upstream to catch up ignores a fast shutdown for a minute. It
+    /// has nothing to flush.
     private static final Duration IDLE_RECEIVER_GRACE = Duration.ofSeconds(2);
 
     private static final Duration IMMEDIATE_WAIT = Duration.ofSeconds(10);
@@ -49,7 +52,8 @@ public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean 
     /// @param sinceLast the time since the previous check, or since the signal
     /// @param stalled how long the processes that the shutdown waits for have done nothing
     /// @param sinceCheckpoint null until the shutdown checkpoint is written
-    /// @param archivedLater whether WAL that is still unarchived will be archived after the shutdown
+    /// @param archivedLater whether WAL that is still unarchived will be archived after the
+    ///   shutdown
     public record Facts(
             Duration elapsed,
             Duration sinceLast,
@@ -110,20 +114,25 @@ public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean 
         return List.copyOf(steps);
     }
 
-    /// Returns the WAL senders to terminate. Those of logical slots go first, and then those of standbys that have
-    /// stopped reading. If all standbys have stopped reading, they get more time, because none would have the end of
-    /// the WAL.
+    /// Returns the WAL senders to terminate. Those of logical slots go first, and then those of
+    /// standbys that have stopped reading. If all standbys have stopped reading, they get more
+    /// time, because none would have the end of the WAL.
     private List<Sender> blockingSenders(Facts facts) {
         if (!reaches(facts.stalled(), STALL_BEFORE_CHECKPOINT)) {
             return List.of();
         }
         Duration beyondGrace = facts.stalled().minus(senderGrace());
         boolean late = reaches(beyondGrace, STALL_AFTER_CHECKPOINT);
-        boolean anyStandbyReads = facts.senders().stream().anyMatch(s -> s.slot() == null && !s.stoppedReading());
-        boolean terminateNonReading = late || (anyStandbyReads && reaches(beyondGrace, STALL_BEFORE_CHECKPOINT));
+        boolean anyStandbyReads =
+                facts.senders().stream().anyMatch(s -> s.slot() == null && !s.stoppedReading());
+        boolean terminateNonReading =
+                late || (anyStandbyReads && reaches(beyondGrace, STALL_BEFORE_CHECKPOINT));
         boolean terminateAll = late && facts.sinceCheckpoint() != null;
         return facts.senders().stream()
-                .filter(sender -> sender.slot() != null || terminateAll || (sender.stoppedReading() && terminateNonReading))
+                .filter(sender ->
+                        sender.slot() != null
+                                || terminateAll
+                                || (sender.stoppedReading() && terminateNonReading))
                 .toList();
     }
 

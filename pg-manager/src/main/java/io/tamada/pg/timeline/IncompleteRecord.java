@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Helps a standby past an incomplete WAL record at the point where another server was promoted.
 ///
-/// Recovery keeps waiting for the rest of that record, even on the new timeline and after a restart. If the rest
-/// belongs in a later segment, the standby requests that segment from its upstream, and not the one with the fork
-/// point. The request is refused until the new primary has written that far. The standby then confirms what it
-/// receives, and panics. If it has the first segment of the new timeline, it never sees the record.
+/// Recovery keeps waiting for the rest of that record, even on the new timeline and after a
+/// restart. If the rest belongs in a later segment, the standby requests that segment from its
+/// upstream, and not the one with the fork point. The request is refused until the new primary has
+/// written that far. The standby then confirms what it receives, and panics. If it has the first
+/// segment of the new timeline, it never sees the record.
 final class IncompleteRecord {
     private static final System.Logger LOG = System.getLogger(IncompleteRecord.class.getName());
 
@@ -31,7 +32,8 @@ final class IncompleteRecord {
     private final DataDirectory data;
     private final ControlFile control;
 
-    /// The latest timeline whose start replay has safely passed, so that it need not be checked again.
+    /// The latest timeline whose start replay has safely passed, so that it need not be checked
+    /// again.
     private volatile int passedTimeline = 1;
 
     /// @param last the standby's segment in which the record begins
@@ -55,8 +57,9 @@ final class IncompleteRecord {
         }
     }
 
-    /// Creates the first segment of the next timeline on a stopped standby, with the WAL up to the fork point, as a WAL
-    /// receiver would have. A failure is only logged, because it must not prevent a start.
+    /// Creates the first segment of the next timeline on a stopped standby, with the WAL up to the
+    /// fork point, as a WAL receiver would have. A failure is only logged, because it must not
+    /// prevent a start.
     void bypass(int own, int later) throws InterruptedException {
         try {
             ForkSegments fork = find(own, later);
@@ -125,16 +128,19 @@ final class IncompleteRecord {
         return false;
     }
 
-    private boolean isFull(WalSegment segment, ControlFile.ControlFileContent layout) throws IOException {
+    private boolean isFull(WalSegment segment, ControlFile.ControlFileContent layout)
+            throws IOException {
         Path wal = data.walDirectory();
         return segment.hasWalIn(wal) && segment.hasPageIn(wal, segment.size() - layout.pageSize());
     }
 
-    private boolean endsAt(Timeline timeline, Lsn at, ControlFile.ControlFileContent layout) throws IOException {
+    private boolean endsAt(Timeline timeline, Lsn at, ControlFile.ControlFileContent layout)
+            throws IOException {
         return at.equals(new WalFiles(data, layout).end(timeline, at));
     }
 
-    private @Nullable ForkSegments find(int own, int later) throws IOException, InterruptedException {
+    private @Nullable ForkSegments find(int own, int later)
+            throws IOException, InterruptedException {
         TimelineHistory history =
                 later > own && new HistoryFiles(data).isReal(later)
                         ? data.effectiveHistory(Timeline.of(later))
@@ -145,7 +151,8 @@ final class IncompleteRecord {
                         : history.switches().stream()
                                 .dropWhile(fork -> fork.parent().value() != own)
                                 .toList();
-        ControlFile.ControlFileContent layout = forks.isEmpty() ? null : control.recent(CONTROL_WAIT);
+        ControlFile.ControlFileContent layout =
+                forks.isEmpty() ? null : control.recent(CONTROL_WAIT);
         if (layout == null) {
             return null;
         }

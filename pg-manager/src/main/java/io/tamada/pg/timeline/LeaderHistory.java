@@ -32,13 +32,15 @@ import java.util.List;
 
 /// Fetches the upstream's timeline history for a restored backup, before its first start.
 ///
-/// Recovery reads the archive before it connects, and the archive may not have the leader's timeline yet. Without the
-/// history file, recovery would follow an abandoned timeline. Without the timeline's first segment, it would fall back
-/// on that of the parent timeline, and replay past the fork point.
+/// Recovery reads the archive before it connects, and the archive may not have the leader's
+/// timeline yet. Without the history file, recovery would follow an abandoned timeline. Without the
+/// timeline's first segment, it would fall back on that of the parent timeline, and replay past the
+/// fork point.
 public final class LeaderHistory {
     private static final System.Logger LOG = System.getLogger(LeaderHistory.class.getName());
 
-    /// At least the header is fetched, because `pg_waldump` may read the header of any segment in the directory.
+    /// At least the header is fetched, because `pg_waldump` may read the header of any segment in
+    /// the directory.
     private static final int SEGMENT_HEADER_BYTES = 40;
 
     private LeaderHistory() {}
@@ -71,7 +73,10 @@ public final class LeaderHistory {
     }
 
     private static void fetch(
-            DataDirectory data, Logins logins, Sql.Target source, ControlFile.ControlFileContent control)
+            DataDirectory data,
+            Logins logins,
+            Sql.Target source,
+            ControlFile.ControlFileContent control)
             throws IOException, SQLException, InterruptedException {
         Timeline own = control.control().latestTimeline();
         List<TimelineHistory.Switch> forks;
@@ -99,7 +104,8 @@ public final class LeaderHistory {
                     control.segmentSize());
         }
         if (forks.size() > 1) {
-            // The local WAL may continue past the first fork. This needs a new connection, because one that has
+            // The local WAL may continue past the first fork. This needs a new connection, because
+            // one that has
             // streamed WAL cannot be used again.
             try (RemoteSession connection = logins.open(source)) {
                 fetchFirstSegment(
@@ -120,7 +126,8 @@ public final class LeaderHistory {
                     SourceHistory.file(source, timeline),
                     DurableFiles.permissionsIn(data.root()));
         } catch (SQLException e) {
-            // The history file of a timeline that the leader has skipped may be only in the archive.
+            // The history file of a timeline that the leader has skipped may be only in the
+            // archive.
             if (!WalStream.isSegmentRemoved(e)) {
                 throw e;
             }

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Determines from the WAL files whether a standby has replayed all WAL that it had at its start.
 ///
-/// Otherwise, a standby that has not tried to stream shows this only by waiting for WAL. A standby that keeps polling a
-/// slow archive is never seen to wait, and PostgreSQL 9.6 does not show its waits. This class is thread-safe.
+/// Otherwise, a standby that has not tried to stream shows this only by waiting for WAL. A standby
+/// that keeps polling a slow archive is never seen to wait, and PostgreSQL 9.6 does not show its
+/// waits. This class is thread-safe.
 public final class LocalWalReplay {
 
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);

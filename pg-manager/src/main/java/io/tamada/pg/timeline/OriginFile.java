@@ -66,8 +66,8 @@ public final class OriginFile {
         job.request(this::flush);
     }
 
-    /// Writes the pending origin, if there is one. After a failure, the engine finds the old content and stores the
-    /// origin again.
+    /// Writes the pending origin, if there is one. After a failure, the engine finds the old
+    /// content and stores the origin again.
     public synchronized void flush() {
         TimelineOrigin origin = unsaved.get();
         if (origin == null) {

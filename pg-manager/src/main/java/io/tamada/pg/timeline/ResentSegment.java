@@ -34,8 +34,8 @@ public final class ResentSegment {
 
     private ResentSegment() {}
 
-    /// Checks every page. After a power failure any page may be missing, because the WAL receiver has flushed none of
-    /// them.
+    /// Checks every page. After a power failure any page may be missing, because the WAL receiver
+    /// has flushed none of them.
     public static void completeBeforeStart(DataDirectory data) {
         complete(data, true);
     }

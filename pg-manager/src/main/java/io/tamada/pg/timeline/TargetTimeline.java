@@ -39,15 +39,15 @@ public final class TargetTimeline {
     private static final String SETTING = "recovery_target_timeline";
     private static final String LATEST = "latest";
 
-    /// How long a standby may be without streaming before a timeline that is not the cluster's is assumed to be the
-    /// cause.
+    /// How long a standby may be without streaming before a timeline that is not the cluster's is
+    /// assumed to be the cause.
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration RESTORE_INTERVAL = Duration.ofSeconds(5);
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(10);
 
-    /// The time allowed for fetching a history file before a start. It is short, because a standby with its own WAL may
-    /// be needed for an election, and asks the archive again once it runs.
+    /// The time allowed for fetching a history file before a start. It is short, because a standby
+    /// with its own WAL may be needed for an election, and asks the archive again once it runs.
     private static final Duration RESTORE_BEFORE_START = Duration.ofSeconds(3);
 
     private final PgInstance instance;
@@ -59,8 +59,8 @@ public final class TargetTimeline {
     private final Job restoring;
     private volatile NavigableSet<Integer> clusterTimelines = new TreeSet<>();
 
-    /// The newest timeline that had a history file at the last start. History files up to this one are no reason to
-    /// restart again.
+    /// The newest timeline that had a history file at the last start. History files up to this one
+    /// are no reason to restart again.
     private volatile int newestAtStart;
 
     /// The newest timeline at the last start, if the data was already past its fork point;
@@ -127,10 +127,13 @@ public final class TargetTimeline {
                 instance.data().hasBackupLabel() ? RESTORE_TIMEOUT : RESTORE_BEFORE_START);
         newestAtStart = histories.newest(own);
         Lsn fork =
-                own == control.latestTimeline().value() ? histories.forkOf(newestAtStart, own) : null;
+                own == control.latestTimeline().value()
+                        ? histories.forkOf(newestAtStart, own)
+                        : null;
         unreachableTimeline = fork != null && hasPassed(control, fork) ? newestAtStart : 0;
         if (unreachableTimeline != 0) {
-            // The data is past the fork point. With the later timeline as its target, PostgreSQL would refuse to start,
+            // The data is past the fork point. With the later timeline as its target, PostgreSQL
+            // would refuse to start,
             // and the data that only this member has could not be read.
             return recovery.with(SETTING, Integer.toString(own));
         }
@@ -146,9 +149,9 @@ public final class TargetTimeline {
         return recovery.with(SETTING, target);
     }
 
-    /// Returns the timeline of the local data, including WAL that is received but not replayed. That WAL is never
-    /// ignored, because the DCS may be older than the data. But it must continue the data: a rewind can leave a segment
-    /// of the abandoned timeline behind.
+    /// Returns the timeline of the local data, including WAL that is received but not replayed.
+    /// That WAL is never ignored, because the DCS may be older than the data. But it must continue
+    /// the data: a rewind can leave a segment of the abandoned timeline behind.
     private int ownTimeline(ControlData control) throws IOException {
         int replayed = control.latestTimeline().value();
         int received = histories.newestWithWal();
@@ -163,9 +166,10 @@ public final class TargetTimeline {
         return !control.checkpoint().isBefore(fork) || (replayed != null && replayed.isAfter(fork));
     }
 
-    /// Pins a standby to its own timeline before its promotion, if it has the history file of a former primary, but not
-    /// all WAL up to the start of that timeline. PostgreSQL would otherwise name that timeline as the parent of the new
-    /// one, with a fork point that this server never reached, and `pg_rewind` would rely on it.
+    /// Pins a standby to its own timeline before its promotion, if it has the history file of a
+    /// former primary, but not all WAL up to the start of that timeline. PostgreSQL would otherwise
+    /// name that timeline as the parent of the new one, with a fork point that this server never
+    /// reached, and `pg_rewind` would rely on it.
     ///
     /// @param skipped the timelines after the standby's own
     /// @return whether the standby must be restarted first
@@ -225,8 +229,8 @@ public final class TargetTimeline {
         return target == newest ? LATEST : Integer.toString(target);
     }
 
-    /// Checks the target timeline of a probed standby. If the standby needs a restart, the returned state has no
-    /// upstream, so that the policy orders it to follow the leader again.
+    /// Checks the target timeline of a probed standby. If the standby needs a restart, the returned
+    /// state has no upstream, so that the policy orders it to follow the leader again.
     public LocalPostgres checked(LocalPostgres seen) {
         boolean inRecovery =
                 seen instanceof LocalPostgres.Standby
@@ -270,7 +274,8 @@ public final class TargetTimeline {
     private boolean isOutdated(int own) {
         int pinned = pinned(files);
         if (pinned == 0) {
-            // PostgreSQL may already have chosen a timeline that is not the cluster's, and then never leaves it.
+            // PostgreSQL may already have chosen a timeline that is not the cluster's, and then
+            // never leaves it.
             return hasAbandonedHistory(own)
                     || isBlocked(own)
                     || (stalledAfter.hasPassed()
@@ -281,7 +286,8 @@ public final class TargetTimeline {
         if (clusterTimelines.isEmpty() || clusterTimelines.higher(pinned) != null) {
             fetchInBackground(pinned);
         }
-        return IntStream.rangeClosed(Math.max(pinned, unreachableTimeline) + 1, histories.newest(pinned))
+        return IntStream.rangeClosed(
+                        Math.max(pinned, unreachableTimeline) + 1, histories.newest(pinned))
                 .anyMatch(t -> !isForeign(t) && histories.isReal(t));
     }
 

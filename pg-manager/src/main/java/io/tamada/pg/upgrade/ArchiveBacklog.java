@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The WAL files that are waiting to be archived. A shutdown waits for all of them, and no client is served meanwhile.
+/// The WAL files that are waiting to be archived. A shutdown waits for all of them, and no client
+/// is served meanwhile.
 final class ArchiveBacklog {
     /// A busy server is rarely without a backlog of this many files.
     static final int NORMAL = 2;

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Records in `DATA_DIR.programs` which PostgreSQL binaries the data needs after an upgrade or a rollback, because the
-/// user's `bin_dir` still names those of the other version.
+/// Records in `DATA_DIR.programs` which PostgreSQL binaries the data needs after an upgrade or a
+/// rollback, because the user's `bin_dir` still names those of the other version.
 public final class BinDirOverride {
 
     private static final System.Logger LOG = System.getLogger(BinDirOverride.class.getName());
@@ -41,8 +41,8 @@ public final class BinDirOverride {
                         DurableFiles.OWNER_ONLY);
     }
 
-    /// Returns the system identifier of the cluster that needs the recorded binaries. It is null if none are recorded,
-    /// and empty if release 0.2.0 has recorded them.
+    /// Returns the system identifier of the cluster that needs the recorded binaries. It is null if
+    /// none are recorded, and empty if release 0.2.0 has recorded them.
     static @Nullable String cluster(Volume data) throws IOException {
         return Files.exists(file(data))
                 ? InputReader.stored(file(data)).lines().skip(1).findFirst().orElse("")

@@ -29,12 +29,12 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
-/// The file `tamada.upgrade` in the new data directory. It contains everything that `pg_upgrade` has created; for the
-/// table files it contains only their names.
+/// The file `tamada.upgrade` in the new data directory. It contains everything that `pg_upgrade`
+/// has created; for the table files it contains only their names.
 ///
-/// It is written while the new server is stopped. A standby that has replayed the old server's shutdown checkpoint has
-/// the same table files. From this file, it gets what `rsync --hard-links` copies in the procedure of PostgreSQL's
-/// manual, but it can do so later, while the primary runs.
+/// It is written while the new server is stopped. A standby that has replayed the old server's
+/// shutdown checkpoint has the same table files. From this file, it gets what `rsync --hard-links`
+/// copies in the procedure of PostgreSQL's manual, but it can do so later, while the primary runs.
 final class CatalogBundle {
 
     static final String FILE = SideFile.UPGRADE_CATALOGS.fileName();
@@ -47,7 +47,8 @@ final class CatalogBundle {
     private static final int TABLESPACE = 4;
     private static final int BUFFER = 1 << 16;
 
-    /// How much WAL is stored after the REDO location. This is more than a checkpoint record and the rest of its page.
+    /// How much WAL is stored after the REDO location. This is more than a checkpoint record and
+    /// the rest of its page.
     private static final int WAL_TAIL = 1 << 17;
 
     /// The file of a relation: its number, its fork and its segment.

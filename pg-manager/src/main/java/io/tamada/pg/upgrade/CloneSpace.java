@@ -9,16 +9,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Measures the disk space that decides whether the held standby, which is kept on the old version for a rollback, has
-/// room for the new version.
+/// Measures the disk space that decides whether the held standby, which is kept on the old version
+/// for a rollback, has room for the new version.
 final class CloneSpace {
     /// For the WAL of a base backup.
     private static final long MARGIN_BYTES = 32L << 20;
 
     private CloneSpace() {}
 
-    /// Returns `free_bytes`. It also returns `clone_bytes` if this member has upgraded data, but no longer has the WAL
-    /// that a standby needs in order to keep its table files.
+    /// Returns `free_bytes`. It also returns `clone_bytes` if this member has upgraded data, but no
+    /// longer has the WAL that a standby needs in order to keep its table files.
     static Map<String, Object> of(Path root) throws IOException {
         Map<String, Object> facts =
                 new HashMap<>(Map.of("free_bytes", root.toFile().getUsableSpace()));
@@ -39,7 +39,8 @@ final class CloneSpace {
         FileTrees.forEachEntry(
                 databases,
                 database ->
-                        FileTrees.forEachEntry(database, file -> bytes.addAndGet(file.toFile().length())));
+                        FileTrees.forEachEntry(
+                                database, file -> bytes.addAndGet(file.toFile().length())));
         return bytes.get();
     }
 }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What the upgrade check needs to know about all databases. It is read with a single login to each, because the logins
-/// take longer than the queries.
+/// What the upgrade check needs to know about all databases. It is read with a single login to
+/// each, because the logins take longer than the queries.
 ///
 /// @param catalogBytes the total size of the system catalogs
 /// @param extensions for each extension, the databases that have it

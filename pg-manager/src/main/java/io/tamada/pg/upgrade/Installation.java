@@ -25,8 +25,8 @@ import java.util.Set;
 /// The programs of one PostgreSQL version.
 record Installation(Path binDir) {
 
-    /// The programs that can outlive a killed agent and keep changing files. They are found by name, because release
-    /// 0.2.0 did not record their processes.
+    /// The programs that can outlive a killed agent and keep changing files. They are found by
+    /// name, because release 0.2.0 did not record their processes.
     private static final List<String> WORKERS =
             List.of(
                     "pg_upgrade",
@@ -59,8 +59,8 @@ record Installation(Path binDir) {
         return version.number() / 10_000;
     }
 
-    /// Runs a command, which may fail. If it has a working directory, its process is recorded as a writer of that
-    /// directory.
+    /// Runs a command, which may fail. If it has a working directory, its process is recorded as a
+    /// writer of that directory.
     static CommandResult attempt(Command command) throws InterruptedException {
         Path directory = command.directory();
         return directory == null
@@ -115,8 +115,8 @@ record Installation(Path binDir) {
         }
     }
 
-    /// Kills the given programs that run in a directory. It searches again after each round, because a process may fork
-    /// before it is killed, and gives up if one survives.
+    /// Kills the given programs that run in a directory. It searches again after each round,
+    /// because a process may fork before it is killed, and gives up if one survives.
     private static void killIn(Path directory, Collection<String> programs, Set<OsProcess> found)
             throws InterruptedException {
         for (List<OsProcess> left = OsProcess.workingIn(directory, programs);

@@ -98,8 +98,8 @@ public final class LocalUpgrade {
         return actions.reportTo(journal);
     }
 
-    /// Each step creates its own settings and components, because the settings change with the binaries, and the
-    /// components cache facts about the data.
+    /// Each step creates its own settings and components, because the settings change with the
+    /// binaries, and the components cache facts about the data.
     private ServerSettings settings() {
         return ServerSettings.of(scope, name, postgresql.get(), ConfigDocument.EMPTY);
     }
@@ -162,7 +162,8 @@ public final class LocalUpgrade {
 
     /// Reads this member's work file and the control file.
     ///
-    /// @param inDcs whether the DCS has an upgrade record; the version of the data or of the binaries is needed then
+    /// @param inDcs whether the DCS has an upgrade record; the version of the data or of the
+    ///   binaries is needed then
     public LocalState state(boolean inDcs) throws IOException, InterruptedException {
         WorkFile recorded = recorded();
         LocalState.Work work = recorded == null ? null : recorded.summary();
@@ -207,8 +208,8 @@ public final class LocalUpgrade {
                 copy(places, record.newId(), work.to()));
     }
 
-    /// Describes the data with this system identifier. Returns null if there is none, or if the binaries to start it
-    /// are missing.
+    /// Describes the data with this system identifier. Returns null if there is none, or if the
+    /// binaries to start it are missing.
     private static DataOffer.@Nullable Copy copy(
             List<Path> places, @Nullable SystemId id, Programs needed)
             throws IOException, InterruptedException {
@@ -246,8 +247,8 @@ public final class LocalUpgrade {
         }
     }
 
-    /// Returns this member's free space. If a held standby cannot keep its table files, it also returns the size of a
-    /// clone of this member. The map is empty if the space is unknown.
+    /// Returns this member's free space. If a held standby cannot keep its table files, it also
+    /// returns the size of a clone of this member. The map is empty if the space is unknown.
     public Map<String, Object> space() {
         try {
             return Files.isDirectory(root) ? CloneSpace.of(root) : Map.of();
@@ -333,8 +334,8 @@ public final class LocalUpgrade {
                 : null;
     }
 
-    /// Fails if a server has run on the old data since its last checkpoint was recorded. The table files would then not
-    /// match those of the other members.
+    /// Fails if a server has run on the old data since its last checkpoint was recorded. The table
+    /// files would then not match those of the other members.
     private void requireUnchangedSinceShutdown(WorkFile work, ControlData.State clean)
             throws IOException, InterruptedException {
         Checkpoint now = lastCheckpoint(work, clean);
@@ -374,7 +375,8 @@ public final class LocalUpgrade {
     private static void beginBuilding(WorkFile work) throws IOException {
         for (Volume tablespace :
                 work.stage().isUnchanged() ? work.tablespaces() : List.<Volume>of()) {
-            List<Path> foreign = UpgradeFileOperations.ofVersion(tablespace.path(), work.to().version());
+            List<Path> foreign =
+                    UpgradeFileOperations.ofVersion(tablespace.path(), work.to().version());
             if (!foreign.isEmpty()) {
                 throw new IOException(foreign.getFirst() + " already exists");
             }
@@ -400,8 +402,8 @@ public final class LocalUpgrade {
                 : null;
     }
 
-    /// Prepares the archive and the logical slots for the first start of a primary of the other version. If that
-    /// primary already runs, the step is being repeated, and the slots are kept.
+    /// Prepares the archive and the logical slots for the first start of a primary of the other
+    /// version. If that primary already runs, the step is being repeated, and the slots are kept.
     public void prepareFirstStart(UpgradeRecord record) throws IOException, InterruptedException {
         ServerSettings now = settings();
         DataDirectory data = new DataDirectory(root);
@@ -411,8 +413,8 @@ public final class LocalUpgrade {
         runHook(record);
     }
 
-    /// Runs `postgresql.post_upgrade`, if it is set. Its failure stops an upgrade. In other phases, such as a rollback,
-    /// it is only logged, because the only remaining data must serve clients.
+    /// Runs `postgresql.post_upgrade`, if it is set. Its failure stops an upgrade. In other phases,
+    /// such as a rollback, it is only logged, because the only remaining data must serve clients.
     private void runHook(UpgradeRecord record) throws IOException, InterruptedException {
         String hook = hook();
         if (hook == null) {
@@ -521,7 +523,8 @@ public final class LocalUpgrade {
     /// usual.
     public void setAside(SystemId newId) throws IOException, InterruptedException {
         WorkFile work = work();
-        // The data that is set aside is deleted later, so it must be known to belong to this cluster.
+        // The data that is set aside is deleted later, so it must be known to belong to this
+        // cluster.
         Optional<Finding> unknown =
                 new DataDirectory(root).systemId() == null
                         ? store().replacementObstacle()
@@ -579,7 +582,9 @@ public final class LocalUpgrade {
     public void cleanUp(boolean resumed) throws IOException {
         CatalogBundle.delete(root);
         WorkFile work = recorded();
-        if (work != null && resumed && new DataDirectory(work.data().oldData()).systemId() != null) {
+        if (work != null
+                && resumed
+                && new DataDirectory(work.data().oldData()).systemId() != null) {
             new OldData(work, store()).retire();
         } else if (work != null) {
             new OldData(work, store()).delete("the upgrade is finished");
@@ -587,7 +592,8 @@ public final class LocalUpgrade {
         }
     }
 
-    /// Forgets the upgrade, so that the data directory can belong to another cluster, such as a restored backup.
+    /// Forgets the upgrade, so that the data directory can belong to another cluster, such as a
+    /// restored backup.
     public void forget() throws IOException {
         WorkFile work = recorded();
         BinDirOverride.delete(Volume.at(root));
@@ -607,7 +613,12 @@ public final class LocalUpgrade {
                 throw new IOException(
                         data.keptData(kept) + " cannot take the place of the data directory");
             }
-            work = WorkFile.of(data, plan, work.from().binDir(), RolledBackData.formerLinks(data, kept));
+            work =
+                    WorkFile.of(
+                            data,
+                            plan,
+                            work.from().binDir(),
+                            RolledBackData.formerLinks(data, kept));
             work.keptAs(kept);
             work.enter(Stage.RECOVERING);
         }

@@ -27,13 +27,14 @@ record OldData(WorkFile work, DataStore store) {
         List<Path> tables = new ArrayList<>(List.of(work.data().oldData().resolve("base")));
         for (Volume tablespace : work.tablespaces()) {
             tables.add(tablespace.oldData());
-            tables.addAll(UpgradeFileOperations.ofVersion(tablespace.path(), work.from().version()));
+            tables.addAll(
+                    UpgradeFileOperations.ofVersion(tablespace.path(), work.from().version()));
         }
         store.freeOldVersion(wal(), tables, "it cannot start again");
     }
 
-    /// Moves unarchived WAL aside. The archive may belong to the new version by now, so only an operator can archive
-    /// these files.
+    /// Moves unarchived WAL aside. The archive may belong to the new version by now, so only an
+    /// operator can archive these files.
     private void saveUnarchived() throws IOException {
         List<Path> files = work.archives() ? List.of() : ArchiveBacklog.files(wal());
         Path saved =
@@ -64,8 +65,8 @@ record OldData(WorkFile work, DataStore store) {
         store.delete(Action.DELETE_OLD_VERSION, why, paths);
     }
 
-    /// Ends the upgrade on this member, and renames the work directories instead of deleting them. The one with the
-    /// work file is renamed last.
+    /// Ends the upgrade on this member, and renames the work directories instead of deleting them.
+    /// The one with the work file is renamed last.
     void retire() throws IOException {
         String why =
                 "the upgrade ends, but the old version may have commits that no other data has";
@@ -76,7 +77,8 @@ record OldData(WorkFile work, DataStore store) {
         for (Map.Entry<String, Path> link : work.links().entrySet()) {
             Volume volume = Volume.at(link.getValue());
             store.move(volume.workDirectory(), SideFile.RETIRED.of(volume.path(), id), why);
-            Path moved = SideFile.RETIRED.of(volume.path(), id).resolve(volume.oldData().getFileName());
+            Path moved =
+                    SideFile.RETIRED.of(volume.path(), id).resolve(volume.oldData().getFileName());
             Path own = work.data().oldData().resolve(link.getKey());
             if (Files.isSymbolicLink(own) && UpgradeFileOperations.exists(moved)) {
                 UpgradeFileOperations.link(own, moved);

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// The properties in a control file that define the format of the table files. `pg_upgrade` compares them only on the
-/// primary. A standby can differ, because `pg_checksums` changes only one server.
+/// The properties in a control file that define the format of the table files. `pg_upgrade`
+/// compares them only on the primary. A standby can differ, because `pg_checksums` changes only one
+/// server.
 final class PageFormat {
 
     /// The same properties of a running server.

@@ -29,8 +29,9 @@ final class PgUpgrade {
     private static final int JOBS_MAX = 8;
     private static final int LINES_MAX = 12;
 
-    /// Disables background workers, because `pg_upgrade` does not stop those of extensions. It reads the next
-    /// transaction ID before it starts the old server, so what they write would corrupt the new data.
+    /// Disables background workers, because `pg_upgrade` does not stop those of extensions. It
+    /// reads the next transaction ID before it starts the old server, so what they write would
+    /// corrupt the new data.
     private static final String NO_WORKERS = "-c max_worker_processes=0";
 
     private final ServerSettings settings;
@@ -122,7 +123,8 @@ final class PgUpgrade {
         return programs.command(
                         "pg_upgrade",
                         "--link",
-                        // Without this option, pg_upgrade deletes the lists to which its warnings refer.
+                        // Without this option, pg_upgrade deletes the lists to which its warnings
+                        // refer.
                         "--retain",
                         "--username=" + user,
                         "--socketdir=" + sockets,

@@ -85,7 +85,8 @@ record RolledBackData(WorkFile work, DataStore store) {
             Files.deleteIfExists(aside);
         }
         for (Map.Entry<String, Path> link : work.links().entrySet()) {
-            UpgradeFileOperations.link(work.data().newData().resolve(link.getKey()), link.getValue());
+            UpgradeFileOperations.link(
+                    work.data().newData().resolve(link.getKey()), link.getValue());
         }
         work.recordNewData(new DataDirectory(work.data().newData()).systemId(), "");
         work.enter(Stage.SWAPPING);

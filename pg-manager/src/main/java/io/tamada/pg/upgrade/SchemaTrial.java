@@ -10,11 +10,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// Loads the running server's schema into a temporary server of the new version. `pg_upgrade --check` does not, and so
-/// misses a view on a removed catalog column or an aggregate on a changed function.
+/// Loads the running server's schema into a temporary server of the new version. `pg_upgrade
+/// --check` does not, and so misses a view on a removed catalog column or an aggregate on a changed
+/// function.
 ///
-/// An error here does not prove that the upgrade would fail: `pg_upgrade` keeps the installed versions of extensions,
-/// and this trial does not.
+/// An error here does not prove that the upgrade would fail: `pg_upgrade` keeps the installed
+/// versions of extensions, and this trial does not.
 final class SchemaTrial {
 
     private static final Pattern ERROR = Pattern.compile("ERROR: +(\\w{5}): (.*)");

@@ -13,8 +13,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Drops the logical slots of data that takes over from the other major version. Their consumers may have an LSN from
-/// that version, and would silently skip every change up to it.
+/// Drops the logical slots of data that takes over from the other major version. Their consumers
+/// may have an LSN from that version, and would silently skip every change up to it.
 final class StaleLogicalSlots {
 
     /// PostgreSQL drops a slot by this rename, and deletes such a directory when it starts.

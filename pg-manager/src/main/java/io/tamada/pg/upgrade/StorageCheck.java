@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Checks that the old and new directories can be swapped, and that every volume has room for the whole upgrade.
+/// Checks that the old and new directories can be swapped, and that every volume has room for the
+/// whole upgrade.
 ///
 /// @param from the major version of the data
 /// @param to the new major version
@@ -94,8 +95,8 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findi
         }
     }
 
-    /// Whether files can be moved from the directory to its parent. It is tested with a hard link, which fails where a
-    /// rename would, even across two mounts of one file system.
+    /// Whether files can be moved from the directory to its parent. It is tested with a hard link,
+    /// which fails where a rename would, even across two mounts of one file system.
     private static boolean canMoveOutOf(Volume volume) throws IOException {
         Path inside = SideFile.UPGRADE_PROBE_INSIDE.of(volume.path());
         Path beside = SideFile.UPGRADE_PROBE.of(volume.path());
@@ -111,8 +112,8 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findi
         }
     }
 
-    /// Refuses mount points below the directory. A mount would move with the old data, and cover the new data after a
-    /// reboot.
+    /// Refuses mount points below the directory. A mount would move with the old data, and cover
+    /// the new data after a reboot.
     private void requireNoMountBelow(Path directory) throws IOException {
         Path real = directory.toRealPath();
         Path mounts = Path.of("/proc/self/mountinfo");

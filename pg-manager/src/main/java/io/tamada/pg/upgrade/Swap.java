@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Swaps the old and the new data, and swaps them back for a rollback. Every method completes what an interrupted call
-/// has begun.
+/// Swaps the old and the new data, and swaps them back for a rollback. Every method completes what
+/// an interrupted call has begun.
 final class Swap {
 
     private static final System.Logger LOG = System.getLogger(Swap.class.getName());
@@ -41,7 +41,8 @@ final class Swap {
         work.volumes().forEach(volume -> paths.add(volume.newData()));
         if (!work.stage().isUnchanged()) {
             for (Volume tablespace : work.tablespaces()) {
-                paths.addAll(UpgradeFileOperations.ofVersion(tablespace.path(), work.to().version()));
+                paths.addAll(
+                        UpgradeFileOperations.ofVersion(tablespace.path(), work.to().version()));
             }
         }
         store.delete(Action.DELETE_NEW_VERSION, "no server has run on it", paths);
@@ -67,7 +68,8 @@ final class Swap {
             pointWal(data.path(), Objects.requireNonNull(work.links().get("pg_wal")));
         }
         for (Volume tablespace : work.tablespaces()) {
-            moveOutOfTablespace(store, tablespace.path(), work.from().version(), tablespace.oldData());
+            moveOutOfTablespace(
+                    store, tablespace.path(), work.from().version(), tablespace.oldData());
         }
         switchTo(work.to(), work.newId());
         work.enter(Stage.SWAPPED);
@@ -79,15 +81,16 @@ final class Swap {
         }
     }
 
-    /// Moves one version's subdirectory out of a tablespace location, because `pg_basebackup` needs the location empty.
-    /// That is impossible if the location is a mount point.
+    /// Moves one version's subdirectory out of a tablespace location, because `pg_basebackup` needs
+    /// the location empty. That is impossible if the location is a mount point.
     ///
     /// @return false if the subdirectory could not be moved
     static boolean moveOutOfTablespace(DataStore store, Path location, int version, Path aside)
             throws IOException {
         List<Path> own = UpgradeFileOperations.ofVersion(location, version);
         try {
-            UpgradeFileOperations.moveInto(store, own, aside, location, "a clone needs the location empty");
+            UpgradeFileOperations.moveInto(
+                    store, own, aside, location, "a clone needs the location empty");
             return true;
         } catch (FileSystemException e) {
             LOG.log(
@@ -99,8 +102,8 @@ final class Swap {
         }
     }
 
-    /// Records the binaries to use, and forgets the previous server, so that the agent and the lease guard treat the
-    /// next one as new.
+    /// Records the binaries to use, and forgets the previous server, so that the agent and the
+    /// lease guard treat the next one as new.
     private void switchTo(UpgradeRecord.Programs programs, @Nullable SystemId cluster)
             throws IOException {
         BinDirOverride.write(data, programs, work.to().version(), cluster);

@@ -46,8 +46,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Finds everything on this member that would make an upgrade fail, or that the upgrade would not carry over. The check
-/// continues after an obstacle, so that all are reported at once.
+/// Finds everything on this member that would make an upgrade fail, or that the upgrade would not
+/// carry over. The check continues after an obstacle, so that all are reported at once.
 final class UpgradeCheck {
 
     private static final int OLDEST_SOURCE = 13;
@@ -321,8 +321,8 @@ final class UpgradeCheck {
         }
     }
 
-    /// Checks that no WAL is waiting in the agent's spool. Nothing would archive it once the system identifier has
-    /// changed.
+    /// Checks that no WAL is waiting in the agent's spool. Nothing would archive it once the system
+    /// identifier has changed.
     private void checkSpool() throws IOException, InterruptedException {
         int waiting =
                 Archive.countNeededInSpool(
@@ -394,7 +394,8 @@ final class UpgradeCheck {
         Path next = UpgradeFileOperations.create(scratch(data), data.path()).resolve("new");
         try (ScratchDirectory temporary = ScratchDirectory.create("tamada-")) {
             Path sockets = temporary.path();
-            String user = UpgradeTargetCluster.create(settings, server, target(), next, null, false);
+            String user =
+                    UpgradeTargetCluster.create(settings, server, target(), next, null, false);
             progress.accept("checking the extensions");
             attempt(
                     "the extensions cannot be checked",
@@ -487,7 +488,8 @@ final class UpgradeCheck {
         }
     }
 
-    /// Runs a step while a temporary server is up. That server shares no address, archive or log with the real one.
+    /// Runs a step while a temporary server is up. That server shares no address, archive or log
+    /// with the real one.
     private void whileRunning(Path data, Path sockets, List<String> options, CheckStep part)
             throws IOException, SQLException, InterruptedException {
         Path log = data.resolveSibling("server.log");

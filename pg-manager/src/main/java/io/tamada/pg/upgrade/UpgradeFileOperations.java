@@ -38,7 +38,8 @@ final class UpgradeFileOperations {
         return directory;
     }
 
-    /// Moves entries into a directory. If there are any, a missing directory is created with the permissions of `like`.
+    /// Moves entries into a directory. If there are any, a missing directory is created with the
+    /// permissions of `like`.
     static void moveInto(DataStore store, List<Path> entries, Path directory, Path like, String why)
             throws IOException {
         if (!entries.isEmpty()) {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Creates the empty cluster that `pg_upgrade` fills, with the properties of the running one.
 final class UpgradeTargetCluster {
 
-    /// The settings that are copied from the old server. `pg_upgrade` needs them, or records them in the control file,
-    /// where standbys compare them with their own.
+    /// The settings that are copied from the old server. `pg_upgrade` needs them, or records them
+    /// in the control file, where standbys compare them with their own.
     private static final List<String> COPIED_SETTINGS =
             List.of(
                     "max_connections",
@@ -64,7 +64,8 @@ final class UpgradeTargetCluster {
                         List.of(
                                 "--pgdata=" + data,
                                 "--username=" + user,
-                                // Trust is safe here, because the server's only socket is in a private directory.
+                                // Trust is safe here, because the server's only socket is in a
+                                // private directory.
                                 "--auth-local=trust",
                                 "--auth-host=reject",
                                 "--locale=C",

@@ -84,7 +84,8 @@ record UpgradeWarning(String text, String report, List<String> objects) {
         return text + (objects.isEmpty() ? "" : "\n" + String.join("\n", objects));
     }
 
-    /// Returns the warning as a finding. It lists the objects, because the operator never sees the file.
+    /// Returns the warning as a finding. It lists the objects, because the operator never sees the
+    /// file.
     Finding finding() {
         String list = String.join(" ", objects).replaceAll("\\(oid=\\d+\\) ", "");
         if (list.length() > LIST_CHARS_MAX) {

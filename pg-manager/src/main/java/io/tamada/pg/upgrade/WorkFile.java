@@ -24,8 +24,8 @@ import java.util.Properties;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The durable record of this member's upgrade steps, in `DATA_DIR.upgrade/state`. Each stage is recorded before it
-/// changes anything.
+/// The durable record of this member's upgrade steps, in `DATA_DIR.upgrade/state`. Each stage is
+/// recorded before it changes anything.
 final class WorkFile {
 
     private static final String LINK = "link.";
@@ -59,7 +59,8 @@ final class WorkFile {
         return of(data, plan, oldBinDir, new DataDirectory(data.path()).links());
     }
 
-    /// Describes data that has the given WAL and tablespace links. Nothing is written until [#enter].
+    /// Describes data that has the given WAL and tablespace links. Nothing is written until
+    /// [#enter].
     static WorkFile of(Volume data, Plan plan, String oldBinDir, Map<String, Path> links) {
         Properties values = new Properties();
         values.setProperty("id", plan.id());
@@ -89,7 +90,8 @@ final class WorkFile {
             deleteWork(store, volume);
         }
         for (Volume volume : volumes()) {
-            store.delete(Action.DELETE_UPGRADE_WORK, ENDED, List.of(volume.newData(), volume.oldData()));
+            store.delete(
+                    Action.DELETE_UPGRADE_WORK, ENDED, List.of(volume.newData(), volume.oldData()));
         }
         for (Volume volume : volumes().reversed()) {
             deleteWork(store, volume);
@@ -218,8 +220,8 @@ final class WorkFile {
         set("kept_as", name);
     }
 
-    /// Whether the old primary archives its WAL, and so must have archived all of it when it has stopped. The WAL that
-    /// `pg_upgrade` adds afterwards is not part of any backup.
+    /// Whether the old primary archives its WAL, and so must have archived all of it when it has
+    /// stopped. The WAL that `pg_upgrade` adds afterwards is not part of any backup.
     boolean archives() {
         return Boolean.parseBoolean(text("archives"));
     }

@@ -196,7 +196,8 @@ class ArchiveDeliveryTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(booleans = {false, true})
-    void a_slow_command_is_stopped_only_if_something_waits_for_it(boolean agentStops) throws Exception {
+    void a_slow_command_is_stopped_only_if_something_waits_for_it(boolean agentStops)
+            throws Exception {
         Path begun = folder.resolve("begun");
         Path gate = folder.resolve("gate");
         Files.createDirectory(archive());
@@ -339,7 +340,8 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void the_segment_in_which_a_stream_broke_does_not_block_the_archiver_after_a_promotion() throws IOException {
+    void the_segment_in_which_a_stream_broke_does_not_block_the_archiver_after_a_promotion()
+            throws IOException {
         TestServer one = archiving("one");
         TestServer two = archiving("two");
         TestServer three = archiving("three");
@@ -498,7 +500,8 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void an_earlier_switchover_does_not_release_abandoned_wal_when_the_agent_stops() throws Exception {
+    void an_earlier_switchover_does_not_release_abandoned_wal_when_the_agent_stops()
+            throws Exception {
         Files.createDirectory(archive());
         TestServer one = archiving("one");
         TestServer two = archiving("two");

@@ -73,7 +73,8 @@ class ArchivePlanTest {
         "upstream paused, 600000",
         "copy paused, 600000"
     })
-    void the_wait_of_a_standby_for_an_unresponsive_archive_depends_on_its_other_wal_sources(String situation, long millis) {
+    void the_wait_of_a_standby_for_an_unresponsive_archive_depends_on_its_other_wal_sources(
+            String situation, long millis) {
         Set<String> is = Set.of(situation.split(" "));
         var _ = plan.observe(standby(is.contains("own-wal") ? 0 : 100, 100, null));
         if (is.contains("promoting") || is.contains("promoted-before")) {

@@ -130,7 +130,8 @@ class AsyncArchiverTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void abandoned_wal_waits_for_its_replacement_and_is_then_delivered(boolean async) throws Exception {
+    void abandoned_wal_waits_for_its_replacement_and_is_then_delivered(boolean async)
+            throws Exception {
         TestServer one = archiving("one", async, "lz4");
         TestServer two = archiving("two", async, "lz4");
         bootstrap(one, two);

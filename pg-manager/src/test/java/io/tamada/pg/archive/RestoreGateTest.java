@@ -62,7 +62,9 @@ class RestoreGateTest {
     private int run(String command, String name, String target) throws Exception {
         Files.deleteIfExists(data.resolve(target));
         return new ProcessBuilder(
-                        "/bin/sh", "-c", ArchiveCommands.expandPlaceholders(gate.wrap(command), name, target))
+                        "/bin/sh",
+                        "-c",
+                        ArchiveCommands.expandPlaceholders(gate.wrap(command), name, target))
                 .directory(data.toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start()
@@ -89,8 +91,8 @@ class RestoreGateTest {
         "1048570, 1048576, false, true",
         "0, 100, false, true"
     })
-    void the_archives_file_is_refused_if_it_has_less_wal(int own, int theirs, boolean recycled, boolean used)
-            throws Exception {
+    void the_archives_file_is_refused_if_it_has_less_wal(
+            int own, int theirs, boolean recycled, boolean used) throws Exception {
         Files.write(data.resolve("pg_wal").resolve(SEGMENT), segment(START, own, true));
         Files.write(archive.resolve(SEGMENT), segment(START, theirs, recycled));
 
@@ -189,7 +191,8 @@ class RestoreGateTest {
                         new ProcessBuilder(
                                         "/bin/sh",
                                         "-c",
-                                        ArchiveCommands.expandPlaceholders(line, SEGMENT, target.toString()))
+                                        ArchiveCommands.expandPlaceholders(
+                                                line, SEGMENT, target.toString()))
                                 .directory(workingDirectory.toFile())
                                 .start();
 
@@ -212,7 +215,8 @@ class RestoreGateTest {
                         new ProcessBuilder(
                                         "/bin/sh",
                                         "-c",
-                                        ArchiveCommands.expandPlaceholders(setting, "00000002.history", target))
+                                        ArchiveCommands.expandPlaceholders(
+                                                setting, "00000002.history", target))
                                 .directory(data.toFile())
                                 .start()
                                 .waitFor())

@@ -77,7 +77,8 @@ class SameAsBareCommandTest extends ServerFixture {
     @ParameterizedTest
     @MethodSource("combinations")
     @Tag("full")
-    void every_combination_gives_the_same_result_as_plain_postgresql(State state, Next next) throws Exception {
+    void every_combination_gives_the_same_result_as_plain_postgresql(State state, Next next)
+            throws Exception {
         Outcome bare = new Story(false, state, next).tell();
         stopAll();
 

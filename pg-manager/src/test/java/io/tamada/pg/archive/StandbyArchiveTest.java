@@ -229,8 +229,8 @@ class StandbyArchiveTest extends ServerFixture {
 
     @ParameterizedTest
     @EnumSource(names = {"NONE", "LATEST_COMMITS"})
-    void an_unresponsive_archive_blocks_neither_the_promotion_nor_the_other_standby(ArchiveNeed need)
-            throws IOException {
+    void an_unresponsive_archive_blocks_neither_the_promotion_nor_the_other_standby(
+            ArchiveNeed need) throws IOException {
         TestServer three = member("three");
         three.cloneAndStart(one);
         insert(one);
@@ -247,7 +247,8 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void an_unresponsive_archive_does_not_keep_a_standby_from_its_restarted_primary() throws IOException {
+    void an_unresponsive_archive_does_not_keep_a_standby_from_its_restarted_primary()
+            throws IOException {
         silence();
 
         one.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
@@ -287,7 +288,8 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void a_timeline_number_seen_in_the_archive_is_skipped_while_the_archive_is_unresponsive() throws IOException {
+    void a_timeline_number_seen_in_the_archive_is_skipped_while_the_archive_is_unresponsive()
+            throws IOException {
         // The search begins with the first probe. That of another agent may still be running.
         Path searches = folder.resolve("searches");
         TestServer four = member("four", "echo %f >>" + searches + "; " + restore);
@@ -308,7 +310,8 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void a_standby_behind_a_slow_archive_says_that_it_has_replayed_its_own_wal() throws IOException {
+    void a_standby_behind_a_slow_archive_says_that_it_has_replayed_its_own_wal()
+            throws IOException {
         insert(one);
         awaitRows(two, 100);
         Lsn end = two.standby().replayed();
@@ -345,7 +348,8 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void while_paused_an_unresponsive_archive_does_not_keep_a_standby_from_its_live_primary() throws IOException {
+    void while_paused_an_unresponsive_archive_does_not_keep_a_standby_from_its_live_primary()
+            throws IOException {
         two.configure(Map.of("pause", true));
         silence();
 
@@ -434,7 +438,8 @@ class StandbyArchiveTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void a_standby_cluster_that_starts_with_a_slow_archive_finds_the_new_timeline() throws IOException {
+    void a_standby_cluster_that_starts_with_a_slow_archive_finds_the_new_timeline()
+            throws IOException {
         TestServer site = member("site");
         PostgresTask start = siteStart(site);
         site.succeed(start);
@@ -474,7 +479,8 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void a_standby_cluster_with_archive_mode_always_does_not_archive_a_segment_cut_at_the_fork() throws IOException {
+    void a_standby_cluster_with_archive_mode_always_does_not_archive_a_segment_cut_at_the_fork()
+            throws IOException {
         TestServer site = member("site");
         String verify = "cmp %%p %s/%%f".formatted(archive);
         site.section.put(
@@ -516,7 +522,8 @@ class StandbyArchiveTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void a_standby_cluster_raises_an_alarm_until_a_gap_in_the_archive_is_filled() throws IOException {
+    void a_standby_cluster_raises_an_alarm_until_a_gap_in_the_archive_is_filled()
+            throws IOException {
         TestServer site = member("site");
         PostgresTask start = siteStart(site);
         insert(one);

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Bootstraps clusters with a custom method that restores a real server's backup, instead of `initdb`.
+/// Bootstraps clusters with a custom method that restores a real server's backup, instead of
+/// `initdb`.
 @Tag("integration")
 class CustomBootstrapTest {
 

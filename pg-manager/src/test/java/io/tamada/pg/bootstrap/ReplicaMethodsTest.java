@@ -66,7 +66,8 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void the_first_working_method_is_used_and_files_of_failed_ones_are_removed() throws IOException {
+    void the_first_working_method_is_used_and_files_of_failed_ones_are_removed()
+            throws IOException {
         source.bootstrap();
         String halfway =
                 script(

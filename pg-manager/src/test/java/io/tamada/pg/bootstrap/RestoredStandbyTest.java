@@ -89,7 +89,8 @@ class RestoredStandbyTest extends ServerFixture {
     /// second point-in-time recovery to an earlier point. Its history then has decreasing
     /// positions.
     @Test
-    void a_restored_standby_leaves_a_timeline_at_the_earliest_later_switch_point() throws Exception {
+    void a_restored_standby_leaves_a_timeline_at_the_earliest_later_switch_point()
+            throws Exception {
         Path archive = Files.createDirectory(folder.resolve("archive"));
         TestServer first = server("first");
         TestServer abandoned = server("abandoned");

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.config.ConfigPlan.Failure;
-import io.tamada.pg.config.ConfigPlan.Step;
 import io.tamada.pg.config.ConfigPlan.Selection;
+import io.tamada.pg.config.ConfigPlan.Step;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.server.StartRecord.Fallback;
 import io.tamada.pg.settings.ServerConfig;
@@ -170,7 +170,8 @@ class ConfigPlanTest {
                     shared_buffers=1TB               | shared_buffers=1TB               | report FATAL:a
                     shared_buffers=2TB               | shared_buffers=3TB               | report FATAL:a
                     """)
-    void a_fallback_is_extended_only_by_settings_that_failed_twice(String first, String second, String expected) {
+    void a_fallback_is_extended_only_by_settings_that_failed_twice(
+            String first, String second, String expected) {
         StartRecord last = fallenBack();
         List<Failure> failures =
                 List.of(failure(first, last, "FATAL:a"), failure(second, last, "FATAL:a"));

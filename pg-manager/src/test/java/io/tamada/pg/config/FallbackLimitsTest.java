@@ -77,7 +77,8 @@ class FallbackLimitsTest extends ServerFixture {
     }
 
     @Test
-    void a_fallback_needs_the_same_error_twice_and_restores_only_startup_parameters() throws IOException {
+    void a_fallback_needs_the_same_error_twice_and_restores_only_startup_parameters()
+            throws IOException {
         TestServer one = running();
         one.section.put("pg_hba", REVOKED);
         change(
@@ -178,7 +179,8 @@ class FallbackLimitsTest extends ServerFixture {
     }
 
     @Test
-    void a_fallback_stored_by_an_earlier_release_is_limited_to_restorable_parameters() throws IOException {
+    void a_fallback_stored_by_an_earlier_release_is_limited_to_restorable_parameters()
+            throws IOException {
         TestServer one = running();
         Path file = one.data().resolve("postgresql.started.json");
         ConfigDocument record = ConfigDocument.of(Json.parseObject(Files.readString(file)));

@@ -47,7 +47,8 @@ class OwnedParametersTest extends ServerFixture {
     }
 
     @Test
-    void synchronous_standby_names_of_another_agent_are_kept_and_an_override_is_removed() throws IOException {
+    void synchronous_standby_names_of_another_agent_are_kept_and_an_override_is_removed()
+            throws IOException {
         TestServer primary = server("one");
         primary.bootstrap();
         primary.configure(Map.of("synchronous_mode", true));
@@ -99,7 +100,8 @@ class OwnedParametersTest extends ServerFixture {
     }
 
     @Test
-    void a_standby_is_not_ready_for_a_strict_promotion_until_its_checkpointer_has_synchronous_standby_names() {
+    void
+            a_standby_is_not_ready_for_a_strict_promotion_until_its_checkpointer_has_synchronous_standby_names() {
         TestServer primary = server("one");
         TestServer standby = server("two");
         primary.bootstrap(standby);

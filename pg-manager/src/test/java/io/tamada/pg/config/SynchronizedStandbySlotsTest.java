@@ -44,7 +44,8 @@ class SynchronizedStandbySlotsTest {
                     ANY 1 (a,b)                                 | a,b
                     """)
     void a_standby_omits_its_own_slot_and_the_placeholder(String names, String slots) {
-        assertThat(SynchronizedStandbySlots.of(names, List.of(), MemberName.of("db-2"))).isEqualTo(slots);
+        assertThat(SynchronizedStandbySlots.of(names, List.of(), MemberName.of("db-2")))
+                .isEqualTo(slots);
     }
 
     @ParameterizedTest
@@ -60,7 +61,8 @@ class SynchronizedStandbySlotsTest {
                     """)
     void standbys_that_are_behind_are_left_out_as_long_as_a_quorum_remains(
             String names, String behind, String slots) {
-        assertThat(SynchronizedStandbySlots.of(names, List.of(behind.split(" ", -1)), null)).isEqualTo(slots);
+        assertThat(SynchronizedStandbySlots.of(names, List.of(behind.split(" ", -1)), null))
+                .isEqualTo(slots);
     }
 
     @ParameterizedTest

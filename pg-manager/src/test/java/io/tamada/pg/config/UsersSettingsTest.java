@@ -38,7 +38,8 @@ class UsersSettingsTest extends ServerFixture {
     }
 
     @Test
-    void a_missing_include_fails_the_start_and_one_without_archiving_is_observed() throws IOException {
+    void a_missing_include_fails_the_start_and_one_without_archiving_is_observed()
+            throws IOException {
         TestServer primary = server("one");
         TestServer standby = server("two");
         primary.bootstrap();
@@ -98,7 +99,8 @@ class UsersSettingsTest extends ServerFixture {
     }
 
     @Test
-    void a_failed_start_reports_the_location_of_a_misquoted_command_but_not_its_text() throws IOException {
+    void a_failed_start_reports_the_location_of_a_misquoted_command_but_not_its_text()
+            throws IOException {
         TestServer primary = server("one");
         primary.bootstrap();
         Files.writeString(

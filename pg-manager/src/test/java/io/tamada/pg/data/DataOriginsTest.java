@@ -152,7 +152,8 @@ class DataOriginsTest extends ServerFixture {
 
     /// The new timeline has no file where the last checkpoint is.
     @Test
-    void the_end_of_the_wal_is_read_before_the_first_checkpoint_after_a_promotion() throws Exception {
+    void the_end_of_the_wal_is_read_before_the_first_checkpoint_after_a_promotion()
+            throws Exception {
         TestServer primary = server("primary");
         TestServer standby = server("standby");
         primary.bootstrap(standby);

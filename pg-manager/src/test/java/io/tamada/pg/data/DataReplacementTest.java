@@ -100,7 +100,8 @@ class DataReplacementTest {
     }
 
     @Test
-    void a_cluster_in_the_directory_of_an_interrupted_clone_is_moved_aside_with_its_wal() throws Exception {
+    void a_cluster_in_the_directory_of_an_interrupted_clone_is_moved_aside_with_its_wal()
+            throws Exception {
         start(Intent.Kind.CLONE, "wal");
         file("volume/data/backup_manifest.tmp");
         file("volume/data/global/pg_control");
@@ -157,7 +158,8 @@ class DataReplacementTest {
     }
 
     @Test
-    void a_method_that_keeps_data_resumes_on_its_own_files_but_not_on_those_of_an_operator() throws Exception {
+    void a_method_that_keeps_data_resumes_on_its_own_files_but_not_on_those_of_an_operator()
+            throws Exception {
         Path control = file("volume/data/global/pg_control");
         site().store.plan(Intent.Kind.CLONE).startInPlace();
         site().store.plan(Intent.Kind.CLONE).startInPlace();
@@ -236,7 +238,8 @@ class DataReplacementTest {
             named = "user.name",
             matches = "root",
             disabledReason = "root ignores file permissions")
-    void the_intent_file_goes_beside_the_password_file_if_the_parent_is_read_only() throws Exception {
+    void the_intent_file_goes_beside_the_password_file_if_the_parent_is_read_only()
+            throws Exception {
         Path volume = Files.createDirectories(folder.resolve("volume/data")).getParent();
         Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("r-x------"));
         try {

@@ -99,7 +99,8 @@ class DataStoreTest {
 
     /// The engine may have seen the server just before the task stopped it.
     @Test
-    void a_late_report_of_a_running_server_does_not_remove_the_intent_of_a_clone() throws Exception {
+    void a_late_report_of_a_running_server_does_not_remove_the_intent_of_a_clone()
+            throws Exception {
         cluster();
         try (var _ = store.filling()) {
             store.plan(Intent.Kind.CLONE).start(List.of(), List.of(), "of a test");

@@ -28,7 +28,8 @@ class RewindTracesTest {
     /// After `template1` has been dropped and created again, there is no `base/1`.
     @ParameterizedTest
     @ValueSource(strings = {"base/16384/1247_fsm", "base/5/pg_filenode.map", "global/1213_fsm"})
-    void a_started_rewind_is_detected_without_the_original_template1(String copied) throws IOException {
+    void a_started_rewind_is_detected_without_the_original_template1(String copied)
+            throws IOException {
         for (String directory : List.of("base/16384", "base/5", "global")) {
             write(directory + "/pg_filenode.map", STARTED.minusSeconds(60));
         }

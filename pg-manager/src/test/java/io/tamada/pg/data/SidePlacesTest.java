@@ -74,7 +74,8 @@ class SidePlacesTest {
     }
 
     @Test
-    void keys_are_kept_in_the_home_directory_rather_than_beside_the_password_file() throws Exception {
+    void keys_are_kept_in_the_home_directory_rather_than_beside_the_password_file()
+            throws Exception {
         Path temporary = Files.createDirectory(folder.resolve("tmp"));
         Files.writeString(root.resolve("server.key"), "own");
         // The configuration names no other files.

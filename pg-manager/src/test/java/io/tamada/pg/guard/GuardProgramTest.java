@@ -21,7 +21,8 @@ class GuardProgramTest {
     @TempDir private Path folder;
 
     @Test
-    void the_program_in_the_jar_runs_from_the_first_usable_directory_and_leaves_nothing() throws Exception {
+    void the_program_in_the_jar_runs_from_the_first_usable_directory_and_leaves_nothing()
+            throws Exception {
         try (GuardProgram program =
                 GuardProgram.extract(OWN, List.of(folder.resolve("missing"), folder))) {
             Process guard =

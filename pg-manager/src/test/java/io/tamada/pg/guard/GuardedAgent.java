@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// A minimal agent for the lease guard tests. It is a separate process, so it can be killed and frozen. It reads
-/// commands from its standard input, and answers each line.
+/// A minimal agent for the lease guard tests. It is a separate process, so it can be killed and
+/// frozen. It reads commands from its standard input, and answers each line.
 public final class GuardedAgent implements AutoCloseable {
 
     private final Process process;

@@ -128,7 +128,8 @@ class LeaseGuardTest {
     }
 
     @Test
-    void the_server_of_a_frozen_agent_is_stopped_and_stays_down_until_the_agent_stands_down() throws Exception {
+    void the_server_of_a_frozen_agent_is_stopped_and_stays_down_until_the_agent_stands_down()
+            throws Exception {
         try (Takeover takeover = new Takeover(server)) {
             Deadline expiry = agent.lead(SHORT);
             Freezer.freeze(agent.handle());

@@ -22,8 +22,11 @@ class HbaRulesTest {
                 "host all all 10.0.0.0/8 reject; include more | REJECTED",
                 "host all \"all\" all md5; local all all trust | NO_LINE"
             })
-    void a_connection_is_refused_only_if_that_is_certain(String lines, HbaRules.HbaVerdict expected) {
-        assertThat(HbaRules.of(List.of(lines.split(";"))).evaluate("shop", "app", "10.0.0.1", false))
+    void a_connection_is_refused_only_if_that_is_certain(
+            String lines, HbaRules.HbaVerdict expected) {
+        assertThat(
+                        HbaRules.of(List.of(lines.split(";")))
+                                .evaluate("shop", "app", "10.0.0.1", false))
                 .isEqualTo(expected);
     }
 }

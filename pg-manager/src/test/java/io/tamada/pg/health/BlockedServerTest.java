@@ -132,7 +132,8 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void one_checkpoint_is_in_flight_and_one_that_times_out_is_cancelled() throws InterruptedException {
+    void one_checkpoint_is_in_flight_and_one_that_times_out_is_cancelled()
+            throws InterruptedException {
         TestServer one = checked(Map.of());
         one.process(CHECKPOINTER).signal(Signal.STOP);
 
@@ -178,7 +179,8 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void without_process_titles_a_shutdown_ends_only_the_sender_of_a_standby_that_stopped_reading() {
+    void
+            without_process_titles_a_shutdown_ends_only_the_sender_of_a_standby_that_stopped_reading() {
         TestServer one =
                 server(
                         "one",
@@ -213,7 +215,8 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void without_process_titles_a_receiver_that_is_slow_to_exit_does_not_force_an_immediate_shutdown() {
+    void
+            without_process_titles_a_receiver_that_is_slow_to_exit_does_not_force_an_immediate_shutdown() {
         TestServer one = server("one");
         TestServer two = server("two", withoutTitles());
         one.bootstrap(two);

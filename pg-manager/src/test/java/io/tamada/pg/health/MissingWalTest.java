@@ -169,7 +169,8 @@ class MissingWalTest {
 
         standby.sql("ALTER SYSTEM SET recovery_min_apply_delay = 0");
         standby.sql("SELECT pg_reload_conf()");
-        TestServer.awaitTrue("the diagnosis", () -> detector.examine(source).removedSegment() != null);
+        TestServer.awaitTrue(
+                "the diagnosis", () -> detector.examine(source).removedSegment() != null);
         assertThat(detector.examine(source).removedSegment())
                 .isEqualTo(primary.sql("SELECT pg_walfile_name('" + end + "')"));
     }

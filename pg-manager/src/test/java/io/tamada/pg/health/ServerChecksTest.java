@@ -101,7 +101,8 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void the_trust_rules_of_initdb_are_reported_unless_the_user_has_named_them() throws IOException {
+    void the_trust_rules_of_initdb_are_reported_unless_the_user_has_named_them()
+            throws IOException {
         TestServer server = server("one");
         server.section.remove("pg_hba");
         server.bootstrapSection.put("initdb", List.of("auth=trust"));
@@ -125,7 +126,8 @@ class ServerChecksTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"10", "18", "19"})
-    void a_setting_that_is_not_in_effect_is_reported_on_other_versions(String major) throws IOException {
+    void a_setting_that_is_not_in_effect_is_reported_on_other_versions(String major)
+            throws IOException {
         notInEffect(UnpackedServer.settings(major));
     }
 
@@ -569,7 +571,8 @@ class ServerChecksTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"9.6", "13", "19"})
-    void a_locale_that_the_host_lacks_is_reported_on_other_versions(String major) throws SQLException {
+    void a_locale_that_the_host_lacks_is_reported_on_other_versions(String major)
+            throws SQLException {
         lacksLocale(UnpackedServer.settings(major));
     }
 

@@ -95,7 +95,8 @@ class UnknownStateTest extends ServerFixture {
 
     /// A directory that takes no new file stands for the full disk.
     @Test
-    void a_former_primary_follows_although_its_password_file_cannot_be_replaced() throws IOException {
+    void a_former_primary_follows_although_its_password_file_cannot_be_replaced()
+            throws IOException {
         Path full = Files.createDirectory(folder.resolve("full"));
         TestServer one = server("one", Map.of("pgpass", full.resolve("pgpass").toString()));
         TestServer two = server("two");
@@ -114,11 +115,17 @@ class UnknownStateTest extends ServerFixture {
     void a_login_that_times_out_is_not_a_refusal() {
         var authenticating = new FailedConnection.SincePreviousAttempt(true, false, false, true);
 
-        assertThat(new FailedConnection(ConnectError.UNANSWERED, false, authenticating).cause(false))
+        assertThat(
+                        new FailedConnection(ConnectError.UNANSWERED, false, authenticating)
+                                .cause(false))
                 .isEqualTo(Cause.MONITORING_FAILS);
-        assertThat(new FailedConnection(ConnectError.of("57014"), false, authenticating).cause(false))
+        assertThat(
+                        new FailedConnection(ConnectError.of("57014"), false, authenticating)
+                                .cause(false))
                 .isEqualTo(Cause.MONITORING_FAILS);
-        assertThat(new FailedConnection(ConnectError.of("28P01"), false, authenticating).cause(false))
+        assertThat(
+                        new FailedConnection(ConnectError.of("28P01"), false, authenticating)
+                                .cause(false))
                 .isEqualTo(Cause.LOGIN_REFUSED);
     }
 }

@@ -64,7 +64,8 @@ class CheckpointerTest {
 
     /// Whatever else rewrites the configuration may bring them along before the order does.
     @Test
-    void standby_names_set_before_the_order_take_effect_only_after_the_checkpoint() throws Exception {
+    void standby_names_set_before_the_order_take_effect_only_after_the_checkpoint()
+            throws Exception {
         promoteDuringACheckpoint();
         two.sql("ALTER SYSTEM SET synchronous_standby_names = 'one'");
         two.sql("SELECT pg_reload_conf()");

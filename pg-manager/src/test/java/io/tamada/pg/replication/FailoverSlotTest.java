@@ -248,8 +248,8 @@ class FailoverSlotTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"17", "19"})
-    void a_slot_that_postgres_fails_to_synchronize_is_reported_and_its_only_copy_is_kept(String version)
-            throws InterruptedException {
+    void a_slot_that_postgres_fails_to_synchronize_is_reported_and_its_only_copy_is_kept(
+            String version) throws InterruptedException {
         TestServer one = member("one", version, true);
         TestServer two = member("two", version, true);
         one.bootstrap(two);
@@ -270,7 +270,8 @@ class FailoverSlotTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"17", "19"})
-    void a_copy_with_another_two_phase_than_the_leaders_slot_is_dropped_except_in_a_pause(String version) {
+    void a_copy_with_another_two_phase_than_the_leaders_slot_is_dropped_except_in_a_pause(
+            String version) {
         TestServer one = member("one", version, false);
         TestServer two = member("two", version, false);
         one.bootstrap(two);

@@ -121,7 +121,8 @@ class FormerPublisherTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void an_upstream_that_is_set_by_hand_ends_the_refusal_only_if_it_has_all_commits(boolean hasAll) {
+    void an_upstream_that_is_set_by_hand_ends_the_refusal_only_if_it_has_all_commits(
+            boolean hasAll) {
         TestServer one = publisher("18", Map.of());
         one.sql("CREATE ROLE manual REPLICATION LOGIN PASSWORD 'secret'");
         TestServer two = member("two", "18", Map.of());

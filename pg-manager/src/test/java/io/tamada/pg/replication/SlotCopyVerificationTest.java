@@ -17,7 +17,10 @@ class SlotCopyVerificationTest {
     private static final Upstream B = new Upstream.Member(MemberName.of("b"), "postgres://b");
 
     private final SlotCopyVerification verified =
-            SlotCopyVerification.NONE.onTimeline(Timeline.of(1)).afterLeaderQuery(A, 100, List.of(100)).withVerified("feed");
+            SlotCopyVerification.NONE
+                    .onTimeline(Timeline.of(1))
+                    .afterLeaderQuery(A, 100, List.of(100))
+                    .withVerified("feed");
 
     @ParameterizedTest
     @CsvSource(
@@ -49,7 +52,8 @@ class SlotCopyVerificationTest {
 
     @Test
     void verification_restarts_on_another_timeline() {
-        assertThat(verified.onTimeline(Timeline.of(1)).onTimeline(null).verified()).containsExactly("feed");
+        assertThat(verified.onTimeline(Timeline.of(1)).onTimeline(null).verified())
+                .containsExactly("feed");
         assertThat(verified.onTimeline(Timeline.of(2)).verified()).isEmpty();
     }
 
@@ -70,7 +74,8 @@ class SlotCopyVerificationTest {
 
     @Test
     void verification_restarts_with_another_leader() {
-        assertThat(verified.afterLeaderQuery(A, 100, List.of(200)).verified()).containsExactly("feed");
+        assertThat(verified.afterLeaderQuery(A, 100, List.of(200)).verified())
+                .containsExactly("feed");
         assertThat(verified.afterLeaderQuery(B, 100, List.of(200)).verified()).isEmpty();
     }
 }

@@ -39,7 +39,8 @@ class SlotInvalidationTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"16", "17"})
-    void an_invalidated_slot_through_which_a_standby_streams_is_replaced_even_in_a_pause(String version) {
+    void an_invalidated_slot_through_which_a_standby_streams_is_replaced_even_in_a_pause(
+            String version) {
         TestServer one =
                 member("one", version, Map.of("archive_mode", "on", "archive_command", "false"));
         TestServer two = member("two", version, Map.of());

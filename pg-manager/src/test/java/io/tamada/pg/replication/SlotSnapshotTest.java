@@ -108,7 +108,8 @@ class SlotSnapshotTest extends ServerFixture {
     }
 
     @Test
-    void a_copy_without_its_snapshot_gets_it_before_it_is_called_verified() throws IOException, SQLException {
+    void a_copy_without_its_snapshot_gets_it_before_it_is_called_verified()
+            throws IOException, SQLException {
         standby.succeed(copy());
         for (Path file : DataDirectory.entries(standby.data().resolve("pg_logical/snapshots"))) {
             Files.delete(file);

@@ -184,7 +184,8 @@ class DivergedWalTest {
     }
 
     @Test
-    void a_clone_from_a_standby_that_is_still_on_the_old_timeline_saves_the_commits() throws IOException {
+    void a_clone_from_a_standby_that_is_still_on_the_old_timeline_saves_the_commits()
+            throws IOException {
         String end = two.sql("SELECT pg_last_wal_replay_lsn()");
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         one.succeed(STOP);
@@ -201,7 +202,8 @@ class DivergedWalTest {
 
     /// `two` goes on without a promotion, as a primary does that is started from a disk snapshot.
     @Test
-    void a_clone_saves_the_commits_that_the_source_has_written_over_on_the_same_timeline() throws IOException {
+    void a_clone_saves_the_commits_that_the_source_has_written_over_on_the_same_timeline()
+            throws IOException {
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         one.succeed(STOP);
         two.succeed(STOP);
@@ -258,7 +260,8 @@ class DivergedWalTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
-    void commits_are_saved_although_the_fork_is_no_longer_in_the_local_wal(int written) throws IOException {
+    void commits_are_saved_although_the_fork_is_no_longer_in_the_local_wal(int written)
+            throws IOException {
         writeAndSwitch(one, 2);
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         String kept = one.sql("SELECT pg_walfile_name(pg_current_wal_lsn())");
@@ -281,7 +284,8 @@ class DivergedWalTest {
     }
 
     @Test
-    void a_record_of_several_segments_hides_no_commit_that_the_source_has_written_over() throws IOException {
+    void a_record_of_several_segments_hides_no_commit_that_the_source_has_written_over()
+            throws IOException {
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         one.sql("SELECT pg_logical_emit_message(true, '', repeat('x', 40 << 20))");
         one.succeed(STOP);
@@ -373,7 +377,8 @@ class DivergedWalTest {
     }
 
     @Test
-    void unconfirmed_commits_raise_no_alarm_and_displace_only_the_oldest_of_their_kind() throws IOException {
+    void unconfirmed_commits_raise_no_alarm_and_displace_only_the_oldest_of_their_kind()
+            throws IOException {
         loseACommit();
         List<String> earlier =
                 List.of(
@@ -583,7 +588,8 @@ class DivergedWalTest {
     }
 
     @Test
-    void data_of_another_cluster_has_lost_nothing_although_its_control_file_is_damaged() throws IOException {
+    void data_of_another_cluster_has_lost_nothing_although_its_control_file_is_damaged()
+            throws IOException {
         failOver();
         // The servers of a test otherwise share the result of one initdb.
         Map<String, ?> ownIdentifier =

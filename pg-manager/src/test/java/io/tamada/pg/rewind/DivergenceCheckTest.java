@@ -37,7 +37,8 @@ final class DivergenceCheckTest {
     }
 
     @Test
-    void a_history_file_is_read_whatever_the_encoding_of_its_reasons(@TempDir Path root) throws IOException {
+    void a_history_file_is_read_whatever_the_encoding_of_its_reasons(@TempDir Path root)
+            throws IOException {
         Files.writeString(root.resolve("PG_VERSION"), "15\n");
         Files.writeString(
                 Files.createDirectory(root.resolve("pg_wal")).resolve("00000002.history"),
@@ -59,7 +60,8 @@ final class DivergenceCheckTest {
     @Test
     void the_file_that_holds_the_fork_is_named_as_postgres_names_it() {
         TimelineStart start =
-                new TimelineStart(Timeline.of(14), Lsn.parse("2/35000028"), Lsn.parse("2/36000000"));
+                new TimelineStart(
+                        Timeline.of(14), Lsn.parse("2/35000028"), Lsn.parse("2/36000000"));
         assertThat(start.fileName(16L << 20)).isEqualTo("0000000E0000000200000035");
         assertThat(start.fileName(64L << 20)).isEqualTo("0000000E000000020000000D");
     }

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The checks that keep a rewind or a clone of a former primary from failing halfway, or from replacing the host's own
-/// files.
+/// The checks that keep a rewind or a clone of a former primary from failing halfway, or from
+/// replacing the host's own files.
 @Tag("integration")
 class RepairChecksTest extends ServerFixture {
 
@@ -145,7 +145,8 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void a_clone_replaces_files_that_an_interrupted_rewind_of_another_program_has_emptied() throws IOException {
+    void a_clone_replaces_files_that_an_interrupted_rewind_of_another_program_has_emptied()
+            throws IOException {
         diverge();
         write(old.data().resolve("server.crt"), "", "rw-------");
         write(leader.data().resolve("server.crt"), "two", "rw-------");
@@ -154,7 +155,8 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void a_login_file_in_the_data_directory_prevents_a_clone_only_if_the_source_needs_it() throws Exception {
+    void a_login_file_in_the_data_directory_prevents_a_clone_only_if_the_source_needs_it()
+            throws Exception {
         Certificates authority = Certificates.authority(folder.resolve("pki"));
         Certificates.Signed signed = authority.sign("repl", "127.0.0.1");
         String pem = Files.readString(signed.certificate()) + Files.readString(signed.key());
@@ -235,7 +237,8 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void certificates_are_restored_after_a_rewind_that_finished_without_its_agent() throws Exception {
+    void certificates_are_restored_after_a_rewind_that_finished_without_its_agent()
+            throws Exception {
         diverge();
         giveEachItsFiles();
         OsProcess program = cancelRewind();
@@ -356,7 +359,8 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void a_base_backup_that_would_fail_leaves_the_data_or_gives_way_to_the_next_method() throws IOException {
+    void a_base_backup_that_would_fail_leaves_the_data_or_gives_way_to_the_next_method()
+            throws IOException {
         diverge();
         Path locked = write(old.data().resolve("locked/file"), "x", "rw-------").getParent();
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("r-x------"));

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Rewinds a primary that was isolated for so long that its WAL before the fork is only in the archive.
+/// Rewinds a primary that was isolated for so long that its WAL before the fork is only in the
+/// archive.
 @Tag("integration")
 class RewindTest extends ServerFixture {
 

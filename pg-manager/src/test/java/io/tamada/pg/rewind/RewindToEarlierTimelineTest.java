@@ -81,14 +81,16 @@ class RewindToEarlierTimelineTest extends ServerFixture {
     }
 
     @Test
-    void an_archive_with_the_abandoned_timeline_does_not_keep_it_from_starting() throws IOException {
+    void an_archive_with_the_abandoned_timeline_does_not_keep_it_from_starting()
+            throws IOException {
         Files.copy(promoted.data().resolve("pg_wal").resolve(HISTORY), archive.resolve(HISTORY));
 
         assertFollowsSource();
     }
 
     @Test
-    void files_of_the_abandoned_timeline_in_its_wal_directory_do_not_keep_it_from_starting() throws IOException {
+    void files_of_the_abandoned_timeline_in_its_wal_directory_do_not_keep_it_from_starting()
+            throws IOException {
         try (var files = Files.newDirectoryStream(promoted.data().resolve("pg_wal"), "00000002*")) {
             for (Path file : files) {
                 Path copy = standby.data().resolve("pg_wal").resolve(file.getFileName());

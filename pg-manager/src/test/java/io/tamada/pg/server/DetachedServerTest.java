@@ -122,7 +122,8 @@ class DetachedServerTest extends ServerFixture {
     @Tag("full")
     @ParameterizedTest
     @MethodSource("all")
-    void the_server_is_stopped_and_the_path_is_left_alone(Detachment way, Agent agent) throws Exception {
+    void the_server_is_stopped_and_the_path_is_left_alone(Detachment way, Agent agent)
+            throws Exception {
         bootstrap();
         stop(agent, () -> way.happenIn(folder));
 
@@ -147,7 +148,8 @@ class DetachedServerTest extends ServerFixture {
 
     @Test
     void the_guard_of_a_frozen_agent_stops_a_renamed_server() throws Exception {
-        the_server_is_stopped_and_the_path_is_left_alone(Detachment.REPLACED_BY_A_COPY, Agent.IS_FROZEN);
+        the_server_is_stopped_and_the_path_is_left_alone(
+                Detachment.REPLACED_BY_A_COPY, Agent.IS_FROZEN);
     }
 
     @Test

@@ -21,9 +21,9 @@ import io.tamada.pg.guard.Leases;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.RuntimeFiles;
 import io.tamada.pg.os.Signal;
+import io.tamada.pg.server.ProcessUsage;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerProcesses;
-import io.tamada.pg.server.ProcessUsage;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -408,7 +408,8 @@ class BusyServerTest extends ServerFixture {
             TestServer.awaitTrue(
                     "lower priorities",
                     () -> {
-                        assertThat(backends).noneMatch(backend -> ProcessUsage.of(backend).isStopped());
+                        assertThat(backends)
+                                .noneMatch(backend -> ProcessUsage.of(backend).isStopped());
                         return backends.stream().allMatch(backend -> nice(backend) >= 10);
                     });
         }

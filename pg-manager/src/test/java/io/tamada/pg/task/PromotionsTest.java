@@ -130,7 +130,8 @@ class PromotionsTest extends ServerFixture {
     }
 
     @Test
-    void a_recovery_from_the_archive_finds_the_timeline_after_a_skipped_number() throws IOException {
+    void a_recovery_from_the_archive_finds_the_timeline_after_a_skipped_number()
+            throws IOException {
         TestServer one = server("one", archiving());
         TestServer next = server("next", archiving());
         TestServer reader = server("reader", archiving());
@@ -148,7 +149,8 @@ class PromotionsTest extends ServerFixture {
     }
 
     @Test
-    void a_standby_ignores_a_foreign_history_file_and_still_follows_a_failover() throws IOException {
+    void a_standby_ignores_a_foreign_history_file_and_still_follows_a_failover()
+            throws IOException {
         TestServer one = server("one", archiving());
         TestServer next = server("next", archiving());
         TestServer standby = server("standby", archiving());
@@ -198,7 +200,8 @@ class PromotionsTest extends ServerFixture {
     }
 
     @Test
-    void a_standby_targeting_an_abandoned_timeline_is_restarted_to_follow_the_next() throws IOException {
+    void a_standby_targeting_an_abandoned_timeline_is_restarted_to_follow_the_next()
+            throws IOException {
         TestServer one = server("one");
         TestServer lost = server("lost");
         TestServer standby = server("standby");
@@ -220,7 +223,8 @@ class PromotionsTest extends ServerFixture {
     }
 
     @Test
-    void a_promotion_before_the_fork_of_an_abandoned_timeline_does_not_descend_from_it() throws IOException {
+    void a_promotion_before_the_fork_of_an_abandoned_timeline_does_not_descend_from_it()
+            throws IOException {
         TestServer one = server("one");
         TestServer lost = server("lost");
         TestServer next = server("next");

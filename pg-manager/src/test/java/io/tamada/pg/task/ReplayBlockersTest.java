@@ -22,7 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which sessions a standby terminates so that replay continues, even with `track_activities = off`.
+/// Which sessions a standby terminates so that replay continues, even with `track_activities =
+/// off`.
 @Tag("integration")
 class ReplayBlockersTest extends ServerFixture {
     private static final String SNAPSHOT = "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1";

@@ -52,7 +52,8 @@ class IncompleteRecordTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"10", "18"})
-    void a_standby_and_the_former_primary_join_a_leader_that_writes_little(String major) throws IOException {
+    void a_standby_and_the_former_primary_join_a_leader_that_writes_little(String major)
+            throws IOException {
         programs = UnpackedServer.settings(major);
         TestServer one = server("one", Map.of());
         TestServer two = server("two", Map.of());
@@ -72,8 +73,8 @@ class IncompleteRecordTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_standby_that_has_confirmed_wal_after_the_record_reports_the_gap_until_it_is_filled(boolean inLastPage)
-            throws Exception {
+    void a_standby_that_has_confirmed_wal_after_the_record_reports_the_gap_until_it_is_filled(
+            boolean inLastPage) throws Exception {
         TestServer one = server("one", Map.of());
         TestServer two = server("two", Map.of());
         TestServer three = server("three", Map.of());

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.io.TempDirFactory;
 class KeptDataTest extends ServerFixture {
 
     @Test
-    void a_directory_that_pg_upgrade_has_left_is_neither_cloned_over_nor_moved_aside() throws IOException {
+    void a_directory_that_pg_upgrade_has_left_is_neither_cloned_over_nor_moved_aside()
+            throws IOException {
         TestServer primary = server("one");
         TestServer old = server("two");
         primary.bootstrap(old);
@@ -189,7 +190,8 @@ class KeptDataTest extends ServerFixture {
     }
 
     @Test
-    void a_point_in_time_recovery_prepared_by_hand_is_not_started_as_a_standby() throws IOException {
+    void a_point_in_time_recovery_prepared_by_hand_is_not_started_as_a_standby()
+            throws IOException {
         TestServer server = server("one");
         server.bootstrap();
         server.succeed(FAST);

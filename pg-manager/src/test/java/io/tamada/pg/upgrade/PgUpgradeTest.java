@@ -51,7 +51,9 @@ class PgUpgradeTest {
             String user;
             try (Connection server = old.manager.connect("postgres", TestServer.PATIENCE)) {
                 var target = new UpgradeRecord.Programs(to, programs(to).binDir().toString());
-                user = UpgradeTargetCluster.create(old.site().settings, server, target, next, null, false);
+                user =
+                        UpgradeTargetCluster.create(
+                                old.site().settings, server, target, next, null, false);
             }
             old.succeed(new Stop(Stop.Mode.FAST, false, null, Stop.Reason.UPGRADE));
             Files.delete(old.data().resolve(WORKERS_FILE));
@@ -89,7 +91,9 @@ class PgUpgradeTest {
                         server,
                         "CREATE TABLE public.people (name text COLLATE pg_c_utf8); CREATE UNIQUE INDEX people_name ON public.people (lower(name))");
                 var target = new UpgradeRecord.Programs(19, programs(19).binDir().toString());
-                user = UpgradeTargetCluster.create(old.site().settings, server, target, next, null, false);
+                user =
+                        UpgradeTargetCluster.create(
+                                old.site().settings, server, target, next, null, false);
             }
 
             List<UpgradeWarning> warnings =

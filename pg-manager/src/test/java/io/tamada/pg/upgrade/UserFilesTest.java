@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 class UserFilesTest {
 
     @Test
-    void files_that_describe_the_old_server_are_not_carried_over(@TempDir Path old, @TempDir Path next)
-            throws IOException {
+    void files_that_describe_the_old_server_are_not_carried_over(
+            @TempDir Path old, @TempDir Path next) throws IOException {
         List<String> carried =
                 List.of(
                         "server.key",

@@ -29,7 +29,8 @@ public final class Authorization {
         FAILSAFE
     }
 
-    /// Returns the response for a host that is not a member's, when no password, client certificate or allowlist is configured.
+    /// Returns the response for a host that is not a member's, when no password, client certificate
+    /// or allowlist is configured.
     public static Response nonMemberRefusal(Request request) {
         return Response.text(
                 403,
@@ -75,10 +76,14 @@ public final class Authorization {
     /// Returns the error response, or null if the request is allowed.
     ///
     /// @param view the last cluster state read from the DCS, regardless of its age
-    public @Nullable Response refusal(AccessLevel accessLevel, Request request, @Nullable ClusterView view)
+    public @Nullable Response refusal(
+            AccessLevel accessLevel, Request request, @Nullable ClusterView view)
             throws InterruptedException {
         if (accessLevel == AccessLevel.READS_CONFIG) {
-            return refusal(publicConfig ? AccessLevel.READS_DETAILS : AccessLevel.CHANGES_STATE, request, view);
+            return refusal(
+                    publicConfig ? AccessLevel.READS_DETAILS : AccessLevel.CHANGES_STATE,
+                    request,
+                    view);
         }
         if (accessLevel == AccessLevel.OPEN
                 || (accessLevel == AccessLevel.READS_DETAILS && !settings.authenticateReads())) {
@@ -115,7 +120,8 @@ public final class Authorization {
     }
 
     private @Nullable Response passwordRefusal(
-            AccessLevel accessLevel, Request request, @Nullable ClusterView view) throws InterruptedException {
+            AccessLevel accessLevel, Request request, @Nullable ClusterView view)
+            throws InterruptedException {
         String header = request.authorization();
         if (header == null) {
             return unauthorized(request, "no auth header received");
@@ -135,22 +141,29 @@ public final class Authorization {
     }
 
     /// Password guessing from a member's host must not block that member's failsafe requests.
-    private boolean isFailsafeFromMember(AccessLevel accessLevel, Request request, @Nullable ClusterView view)
+    private boolean isFailsafeFromMember(
+            AccessLevel accessLevel, Request request, @Nullable ClusterView view)
             throws InterruptedException {
-        return accessLevel == AccessLevel.FAILSAFE && view != null && members.includes(request.remote(), view);
+        return accessLevel == AccessLevel.FAILSAFE
+                && view != null
+                && members.includes(request.remote(), view);
     }
 
-    private boolean isFromAllowedAddress(AccessLevel accessLevel, Request request, @Nullable ClusterView view)
+    private boolean isFromAllowedAddress(
+            AccessLevel accessLevel, Request request, @Nullable ClusterView view)
             throws InterruptedException {
         boolean byMembers = settings.allowlistIncludeMembers();
         boolean unrestricted =
-                settings.allowlist().isEmpty() && (!byMembers || accessLevel == AccessLevel.FAILSAFE);
+                settings.allowlist().isEmpty()
+                        && (!byMembers || accessLevel == AccessLevel.FAILSAFE);
         return unrestricted
                 || allowed.contains(request.remote())
                 || (byMembers && view != null && members.includes(request.remote(), view));
     }
 
-    /// Returns a 401 response. The console asks for the password itself, so it gets an authentication scheme that browsers do not know. For `Basic`, they would show their own prompt.
+    /// Returns a 401 response. The console asks for the password itself, so it gets an
+    /// authentication scheme that browsers do not know. For `Basic`, they would show their own
+    /// prompt.
     private static Response unauthorized(Request request, String text) {
         String scheme = "same-origin".equals(request.browserHeaders().site()) ? "Console" : "Basic";
         return Response.text(401, text).with("WWW-Authenticate", scheme + " realm=\"Patroni\"");

@@ -63,7 +63,9 @@ public final class MemberHosts {
                         || isClaimed(address, view, relay));
     }
 
-    /// Whether the address is known to be that of a member or of an entry of the failsafe list. Does not wait for a DNS lookup or for another member, because the sender's lease is running out.
+    /// Whether the address is known to be that of a member or of an entry of the failsafe list.
+    /// Does not wait for a DNS lookup or for another member, because the sender's lease is running
+    /// out.
     public boolean includesWithoutWaiting(InetAddress address, ClusterView view) {
         return MemberAddresses.withFailsafeList(MemberAddresses.published(view), view).stream()
                         .anyMatch(host -> names.lastKnown(host).contains(address))

@@ -8,7 +8,8 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Map;
 
-/// Recognizes the addresses of this host, and tells other members about them on request. A host with several addresses does not always send from the one that it publishes.
+/// Recognizes the addresses of this host, and tells other members about them on request. A host
+/// with several addresses does not always send from the one that it publishes.
 public final class OwnHost {
 
     public static final String PATH = "/own-address";
@@ -40,7 +41,8 @@ public final class OwnHost {
                 : Response.json(200, Map.of(OWN, has(address)));
     }
 
-    /// Whether a response confirms the address. Only the body is used, because Patroni treats any unknown path as a health check and may respond with 200.
+    /// Whether a response confirms the address. Only the body is used, because Patroni treats any
+    /// unknown path as a health check and may respond with 200.
     static boolean isConfirmed(String body) {
         return MemberReport.parse(body).flag(OWN);
     }

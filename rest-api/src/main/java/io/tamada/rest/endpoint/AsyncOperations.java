@@ -129,7 +129,9 @@ public final class AsyncOperations implements AutoCloseable {
                 }
             }
         }
-        Result result = new Result(answer.status(), answer.withImpliedErrorCode().code(), answer.bodyText());
+        Result result =
+                new Result(
+                        answer.status(), answer.withImpliedErrorCode().code(), answer.bodyText());
         entries.computeIfPresent(number, (_, b) -> new Tracked(b.command(), b.at(), result));
     }
 

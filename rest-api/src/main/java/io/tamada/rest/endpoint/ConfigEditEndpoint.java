@@ -41,7 +41,9 @@ record ConfigEditEndpoint(
         static ShownRemark of(Remark remark, List<String> members) {
             // A refused value is not stored, so nothing is used in its place.
             String message =
-                    remark.isProblem() ? ConfigRefusalText.of(List.of(remark.text())) : remark.text();
+                    remark.isProblem()
+                            ? ConfigRefusalText.of(List.of(remark.text()))
+                            : remark.text();
             return new ShownRemark(
                     members, message, remark.isProblem(), remark.kind() == Kind.NEEDS_CONFIRMATION);
         }

@@ -15,8 +15,8 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.Versioned;
 import io.tamada.operations.config.ConfigPlan;
-import io.tamada.operations.config.EmptyConfig;
 import io.tamada.operations.config.ConfigRefusalText;
+import io.tamada.operations.config.EmptyConfig;
 import io.tamada.operations.plan.internal.Plan;
 import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.rest.http.Request;
@@ -85,8 +85,7 @@ public final class ConfigEndpoint {
         for (int attempt = 1; ; attempt++) {
             Response answer =
                     switch (store.read()) {
-                        case ReadResult.Unknown(String problem) ->
-                                DcsCommands.unreachable(problem);
+                        case ReadResult.Unknown(String problem) -> DcsCommands.unreachable(problem);
                         case ReadResult.Seen(ClusterView view) -> patch(request, view, patch);
                     };
             if (attempt == PATCHES_MAX || !ErrorCode.CONFLICT.text().equals(answer.code())) {
@@ -103,7 +102,8 @@ public final class ConfigEndpoint {
         }
         ConfigDocument patched = current.value().patched(patch);
         Response precheck = precheck(request, view, current.value(), patched);
-        // A concurrent change may be stored before this member sees its own, so accept any later configuration that includes the patch.
+        // A concurrent change may be stored before this member sees its own, so accept any later
+        // configuration that includes the patch.
         return precheck != null
                 ? precheck
                 : store(current, patched, later -> later.patched(patch).equals(later));
@@ -207,7 +207,8 @@ public final class ConfigEndpoint {
                 : Response.error(
                         400,
                         ErrorCode.INVALID_CONFIG,
-                        "Invalid configuration; nothing was changed. " + ConfigRefusalText.of(mistakes));
+                        "Invalid configuration; nothing was changed. "
+                                + ConfigRefusalText.of(mistakes));
     }
 
     private static List<String> added(List<String> before, List<String> after) {

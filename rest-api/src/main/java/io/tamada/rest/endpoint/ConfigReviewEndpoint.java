@@ -45,7 +45,8 @@ record ConfigReviewEndpoint(HostProgram program) {
     }
 
     static OpenApiOperation previousOperation() {
-        return OpenApiOperation.of("Returns an earlier dynamic configuration, without changing anything.")
+        return OpenApiOperation.of(
+                        "Returns an earlier dynamic configuration, without changing anything.")
                 .body(
                         "`config`, the current configuration, and optionally `steps`, the number of changes to go back (default 1). With `masked: true`, a secret that has changed since is returned as `******`, and you must fill it in.")
                 .responses(200, "The configuration, with the current value of `pause`.")
@@ -90,7 +91,8 @@ record ConfigReviewEndpoint(HostProgram program) {
         return history(UnaryOperator.identity());
     }
 
-    /// Returns the history with only the names of the changed settings. Masking cannot find every secret, and a value may have been replaced precisely because it contained one.
+    /// Returns the history with only the names of the changed settings. Masking cannot find every
+    /// secret, and a value may have been replaced precisely because it contained one.
     Response historyWithoutValues(Request request) throws InterruptedException {
         return history(line -> line.split(": ", 2)[0] + ": changed");
     }
@@ -132,12 +134,14 @@ record ConfigReviewEndpoint(HostProgram program) {
         };
     }
 
-    /// Returns the earlier configuration, or an error if it has masked secrets and the request does not allow them. A client that does not expect a mask would store it in place of the secret.
+    /// Returns the earlier configuration, or an error if it has masked secrets and the request does
+    /// not allow them. A client that does not expect a mask would store it in place of the secret.
     private static Response unlessIncomplete(ConfigDocument previous, ConfigDocument request) {
         List<ConfigSecrets.SecretLocation> missing =
                 ConfigSecrets.missing(previous, request.section("config"));
         return missing.isEmpty() || Boolean.TRUE.equals(request.at("masked"))
                 ? Response.json(200, previous.root())
-                : Response.error(409, ErrorCode.INVALID_STATE, ConfigSecrets.missingSecretsMessage(missing));
+                : Response.error(
+                        409, ErrorCode.INVALID_STATE, ConfigSecrets.missingSecretsMessage(missing));
     }
 }

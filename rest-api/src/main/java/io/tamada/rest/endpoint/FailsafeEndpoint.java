@@ -78,7 +78,9 @@ final class FailsafeEndpoint {
         };
     }
 
-    /// Whether a request without a recipient header comes from an unknown member. Patroni and earlier releases do not name the recipient, so their requests are accepted only from known members.
+    /// Whether a request without a recipient header comes from an unknown member. Patroni and
+    /// earlier releases do not name the recipient, so their requests are accepted only from known
+    /// members.
     private boolean isFromStranger(Request request, MemberName sender, Predicate<String> isItsUrl) {
         ClusterView view = node.status().view();
         if (request.recipient() != null || view == null || view.failsafe().value().isEmpty()) {

@@ -68,7 +68,8 @@ public enum HealthCheck {
                     case READ_ONLY_QUORUM ->
                             replica("Checks that the member is a quorum standby or the leader.");
                     case HEALTH ->
-                            OpenApiOperation.of("Checks that PostgreSQL is running and responding.");
+                            OpenApiOperation.of(
+                                    "Checks that PostgreSQL is running and responding.");
                 };
         OpenApiOperation tagged =
                 honoursTags()

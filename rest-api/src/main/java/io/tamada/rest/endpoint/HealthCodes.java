@@ -63,10 +63,13 @@ final class HealthCodes {
         };
     }
 
-    /// Whether a health check must use the PostgreSQL role instead of the leader lease. That is the case while the cluster is paused and the DCS is unreachable, because the lease is then not renewed. The lease can expire shortly before the view that names its holder becomes stale.
+    /// Whether a health check must use the PostgreSQL role instead of the leader lease. That is the
+    /// case while the cluster is paused and the DCS is unreachable, because the lease is then not
+    /// renewed. The lease can expire shortly before the view that names its holder becomes stale.
     private static boolean isDecidedByRole(HaStatus status, long now) {
         return status.settings().paused()
-                && (!status.isViewFreshAt(now) || (!status.isLeaderAt(now) && isNamedInLeaderKey(status)));
+                && (!status.isViewFreshAt(now)
+                        || (!status.isLeaderAt(now) && isNamedInLeaderKey(status)));
     }
 
     private static boolean isNamedInLeaderKey(HaStatus status) {
@@ -131,7 +134,8 @@ final class HealthCodes {
             return false;
         }
         String wanted = query.get("replication_state");
-        // A standby that neither streams nor reaches the DCS may be on an abandoned timeline, so its position cannot be compared with `min_lsn`.
+        // A standby that neither streams nor reaches the DCS may be on an abandoned timeline, so
+        // its position cannot be compared with `min_lsn`.
         boolean comparable = standby.isStreaming() || status.isViewFreshAt(now);
         return (wanted == null || wanted.equals(standby.replicationState()))
                 && (comparable || !query.containsKey("min_lsn"))

@@ -28,7 +28,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the other members for their status and evaluates the cluster's health. It runs only on request, and concurrent requests share one result.
+/// Asks the other members for their status and evaluates the cluster's health. It runs only on
+/// request, and concurrent requests share one result.
 final class HealthSurvey {
 
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
@@ -41,7 +42,8 @@ final class HealthSurvey {
     /// How long [#recent] waits. This is enough for members that respond at once.
     private static final Duration BRIEF_WAIT = Duration.ofMillis(250);
 
-    /// How long [#recent] may reuse the previous result. This is longer than the usual intervals of metrics scrapes.
+    /// How long [#recent] may reuse the previous result. This is longer than the usual intervals of
+    /// metrics scrapes.
     private static final long USABLE_NANOS = Duration.ofMinutes(2).toNanos();
 
     record Result(
@@ -94,7 +96,8 @@ final class HealthSurvey {
         }
     }
 
-    /// Returns the running or latest survey, or starts a new one. A result from before the first read of the DCS is not reused after that read.
+    /// Returns the running or latest survey, or starts a new one. A result from before the first
+    /// read of the DCS is not reused after that read.
     private synchronized CompletableFuture<Result> survey() {
         boolean hasView = node.status().view() != null;
         if (newest == null
@@ -161,7 +164,10 @@ final class HealthSurvey {
                 view,
                 settings,
                 status.storeReachable(),
-                MemberSurvey.of(view, asked, members -> ask(members, HealthFacts.FRESH_STATUS_PATH, PROBE_TIMEOUT)));
+                MemberSurvey.of(
+                        view,
+                        asked,
+                        members -> ask(members, HealthFacts.FRESH_STATUS_PATH, PROBE_TIMEOUT)));
     }
 
     private List<MemberReport> ask(List<MemberStatus> members, String path, Duration timeout) {
@@ -181,7 +187,8 @@ final class HealthSurvey {
         }
         return switch (all.send(member, "GET", "/" + path, null, timeout)) {
             case MemberRelay.Reply.Answered(_, _, String text) -> MemberReport.parse(text);
-            case MemberRelay.Reply.NoMemberResponse(String problem) -> MemberReport.unreachable(problem);
+            case MemberRelay.Reply.NoMemberResponse(String problem) ->
+                    MemberReport.unreachable(problem);
         };
     }
 }

@@ -20,7 +20,8 @@ sealed interface LeaderChangeBody {
 
     record Invalid(int status, String text) implements LeaderChangeBody {}
 
-    /// The scheduled time is invalid. This case is separate because Patroni reports a pause before it reads the time.
+    /// The scheduled time is invalid. This case is separate because Patroni reports a pause before
+    /// it reads the time.
     record InvalidTime(int status, String text) implements LeaderChangeBody {}
 
     /// @param failover whether the path is `/failover`

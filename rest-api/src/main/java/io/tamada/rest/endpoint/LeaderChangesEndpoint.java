@@ -72,7 +72,8 @@ record LeaderChangesEndpoint(HaNode node) {
         return Response.json(200, document);
     }
 
-    /// Inserts an abandoned request at its place in time. The list cannot simply be sorted, because some changes have no time.
+    /// Inserts an abandoned request at its place in time. The list cannot simply be sorted, because
+    /// some changes have no time.
     private static void insert(LeaderChanges.Change abandoned, List<LeaderChanges.Change> changes) {
         Instant at = Objects.requireNonNull(abandoned.summary().since());
         int index = changes.size();

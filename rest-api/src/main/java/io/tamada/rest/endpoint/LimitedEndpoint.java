@@ -5,7 +5,8 @@ import io.tamada.rest.http.Response;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Limits the concurrent requests to an endpoint whose responses can take megabytes of heap or milliseconds of CPU time. That leaves enough of both for the HA loop.
+/// Limits the concurrent requests to an endpoint whose responses can take megabytes of heap or
+/// milliseconds of CPU time. That leaves enough of both for the HA loop.
 final class LimitedEndpoint implements Endpoint {
 
     private static final int WAIT_SECONDS = 2;

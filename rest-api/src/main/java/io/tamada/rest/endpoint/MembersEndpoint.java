@@ -102,7 +102,8 @@ final class MembersEndpoint {
         String query =
                 Stream.concat(request.query().keySet().stream(), request.flags().stream())
                         .filter(name ->
-                                !name.equals(AsyncOperations.ASYNC) && !name.equals(PlanEndpoint.BASIS))
+                                !name.equals(AsyncOperations.ASYNC)
+                                        && !name.equals(PlanEndpoint.BASIS))
                         .distinct()
                         .map(name ->
                                 encoded(name)

@@ -73,7 +73,8 @@ final class OperatorEndpoint {
     }
 
     private Response restartNow(RestartFilter filter) throws InterruptedException {
-        if (filter.onlyPending() && !store.awaitCurrent(this::canCheckRestartConditions, CONFIGURATION_WAIT)) {
+        if (filter.onlyPending()
+                && !store.awaitCurrent(this::canCheckRestartConditions, CONFIGURATION_WAIT)) {
             return Response.error(
                     503,
                     ErrorCode.NOT_READY,
@@ -88,7 +89,9 @@ final class OperatorEndpoint {
                 timeout(filter.timeout()));
     }
 
-    /// Whether the conditions of a restart can be checked now: the configuration is applied, or PostgreSQL is busy or not running, in which case the engine refuses a conditional restart anyway.
+    /// Whether the conditions of a restart can be checked now: the configuration is applied, or
+    /// PostgreSQL is busy or not running, in which case the engine refuses a conditional restart
+    /// anyway.
     private boolean canCheckRestartConditions(HaStatus status) {
         return status.task() != null
                 || status.postgres().running() == null
@@ -171,7 +174,8 @@ final class OperatorEndpoint {
         try {
             return switch (answer.get(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
                 case Outcome.Done() -> {
-                    // The HA cycle that completes the request writes the member key at its end. Scripts run `list` next, so wait until another cycle has begun.
+                    // The HA cycle that completes the request writes the member key at its end.
+                    // Scripts run `list` next, so wait until another cycle has begun.
                     HaStatus _ = node.freshStatus(VISIBILITY_TIMEOUT);
                     yield done;
                 }
@@ -222,7 +226,8 @@ final class OperatorEndpoint {
             case IS_LEADER ->
                     Response.error(
                             503, ErrorCode.IS_LEADER, "I am the leader, can not reinitialize");
-            // An agent that shuts down also aborts a request that it has begun, so something may have changed.
+            // An agent that shuts down also aborts a request that it has begun, so something may
+            // have changed.
             case STOPPING ->
                     Response.error(
                             503,

@@ -65,7 +65,8 @@ public final class ReadEndpoints {
     private static final long METRICS_NANOS = 100_000_000;
 
     /// The OpenAPI description of the 503 response from a member that cannot query the others.
-    static final String NO_VIEW_DESCRIPTION = "This member has not read the DCS yet, or is shutting down.";
+    static final String NO_VIEW_DESCRIPTION =
+            "This member has not read the DCS yet, or is shutting down.";
 
     static final Response NO_VIEW =
             Response.text(503, "The DCS has been unreachable since this member started");
@@ -84,7 +85,8 @@ public final class ReadEndpoints {
         this.node = node;
         this.program = program;
         this.absent = absent;
-        // This member's report is serialized and parsed like those of the others, so that the same code reads all of them.
+        // This member's report is serialized and parsed like those of the others, so that the same
+        // code reads all of them.
         this.survey =
                 new HealthSurvey(
                         node,
@@ -160,7 +162,8 @@ public final class ReadEndpoints {
         return rendered(status, now).with(HealthCodes.code(check, request.query(), status, now));
     }
 
-    /// Returns the status document. An election compares the standbys' WAL positions, so a standby reports a current position or none. Patroni members expect that without asking for it.
+    /// Returns the status document. An election compares the standbys' WAL positions, so a standby
+    /// reports a current position or none. Patroni members expect that without asking for it.
     Response status(Request request) throws InterruptedException {
         HaStatus status = node.status();
         if (request.hasFlag(RecordDocument.FIELD)) {
@@ -182,7 +185,8 @@ public final class ReadEndpoints {
         return rendered(status, node.time().nanos()).with(HealthCodes.PASS);
     }
 
-    /// Probes PostgreSQL and returns the new status; empty if too many requests are already waiting for a probe.
+    /// Probes PostgreSQL and returns the new status; empty if too many requests are already waiting
+    /// for a probe.
     private Optional<HaStatus> probe() throws InterruptedException {
         if (!waiters.tryAcquire()) {
             return Optional.empty();
@@ -241,7 +245,8 @@ public final class ReadEndpoints {
         return page;
     }
 
-    /// Wraps an endpoint so that it sees what the other members have published since the last HA cycle.
+    /// Wraps an endpoint so that it sees what the other members have published since the last HA
+    /// cycle.
     Endpoint withCurrentView(Endpoint endpoint) {
         return request -> {
             if (waiters.tryAcquire()) {
@@ -255,7 +260,8 @@ public final class ReadEndpoints {
         };
     }
 
-    /// Wraps an endpoint that queries other members, so that it responds with 503 while this agent shuts down. The agent cannot reach them then, and must not report that as their failure.
+    /// Wraps an endpoint that queries other members, so that it responds with 503 while this agent
+    /// shuts down. The agent cannot reach them then, and must not report that as their failure.
     Endpoint unlessTerminating(Endpoint endpoint) {
         return request -> {
             Response response = endpoint.handle(request);

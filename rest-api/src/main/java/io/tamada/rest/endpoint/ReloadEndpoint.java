@@ -8,7 +8,8 @@ import io.tamada.rest.internal.ReloadOutcome;
 import java.time.Duration;
 import java.util.List;
 
-/// Handles `POST /reload`. Patroni's clients treat any status other than 202 as a failure, so the outcome is reported only to a client that asks for it.
+/// Handles `POST /reload`. Patroni's clients treat any status other than 202 as a failure, so the
+/// outcome is reported only to a client that asks for it.
 record ReloadEndpoint(HostProgram program) implements Endpoint {
     private static final String WAIT = "wait";
     private static final Duration WAIT_MAX = Duration.ofSeconds(15);

@@ -15,7 +15,8 @@ final class RequestBodies {
     /// parsed, so the size alone is no limit.
     static final int VALUES_MAX = 10_000;
 
-    /// Bodies up to this size need no memory from the pool, because the limit on the number of requests is enough. Members send nothing larger.
+    /// Bodies up to this size need no memory from the pool, because the limit on the number of
+    /// requests is enough. Members send nothing larger.
     private static final int NEGLIGIBLE_BYTES = 1024;
 
     private RequestBodies() {}

@@ -8,16 +8,20 @@ import io.tamada.rest.http.Response;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 
-/// Limits the total heap used by the requests in progress. Beyond a limit, the response is an immediate 503.
+/// Limits the total heap used by the requests in progress. Beyond a limit, the response is an
+/// immediate 503.
 ///
-/// Reads, commands and requests from other members are counted separately, so that no kind crowds out another. Health checks, status requests and failsafe requests are not counted, because nothing keeps them waiting.
+/// Reads, commands and requests from other members are counted separately, so that no kind crowds
+/// out another. Health checks, status requests and failsafe requests are not counted, because
+/// nothing keeps them waiting.
 public final class RequestLimiter {
 
     private static final int READS_MAX = 64;
     public static final int COMMANDS_MAX = 32;
     private static final int PEERS_MAX = 32;
 
-    /// A body up to this size is read without reserving memory from the pool, like the headers. A stalled upload then cannot block a failsafe request.
+    /// A body up to this size is read without reserving memory from the pool, like the headers. A
+    /// stalled upload then cannot block a failsafe request.
     private static final int SMALL_UPLOAD = 16 * 1024;
 
     private static final int BODIES_BYTES = 8 << 20;

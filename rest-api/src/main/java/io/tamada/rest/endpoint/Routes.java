@@ -25,16 +25,20 @@ public final class Routes implements AutoCloseable {
             this(guard, endpoint, endpoint);
         }
 
-        /// Returns the access level for a request. Reading recorded observations needs the same access as a change, because they contain earlier configurations, which may have secrets that were removed since.
+        /// Returns the access level for a request. Reading recorded observations needs the same
+        /// access as a change, because they contain earlier configurations, which may have secrets
+        /// that were removed since.
         public AccessLevel accessLevelFor(Request request) {
-            return accessLevel == AccessLevel.READS_DETAILS && request.hasFlag(ReadEndpoints.OBSERVATIONS)
+            return accessLevel == AccessLevel.READS_DETAILS
+                            && request.hasFlag(ReadEndpoints.OBSERVATIONS)
                     ? AccessLevel.CHANGES_STATE
                     : accessLevel;
         }
     }
 
     /// A route with its documentation.
-    public record Described(String method, String path, AccessLevel guard, OpenApiOperation operation) {}
+    public record Described(
+            String method, String path, AccessLevel guard, OpenApiOperation operation) {}
 
     /// The result of routing a request.
     public sealed interface Match {
@@ -77,8 +81,12 @@ public final class Routes implements AutoCloseable {
         read(
                 "/leader-changes",
                 LeaderChangesEndpoint.operation(),
-                new LimitedEndpoint(1, reads.unlessTerminating(new LeaderChangesEndpoint(node)::get)));
-        read("/plan", PlanEndpoint.operation(), new LimitedEndpoint(3, reads.unlessTerminating(plans::get)));
+                new LimitedEndpoint(
+                        1, reads.unlessTerminating(new LeaderChangesEndpoint(node)::get)));
+        read(
+                "/plan",
+                PlanEndpoint.operation(),
+                new LimitedEndpoint(3, reads.unlessTerminating(plans::get)));
         ConfigEndpoint config = new ConfigEndpoint(node, store);
         configuration(config);
         change(
@@ -132,7 +140,8 @@ public final class Routes implements AutoCloseable {
     private void healthChecks() {
         for (HealthCheck check : HealthCheck.values()) {
             for (String path : check.paths()) {
-                described.add(new Described("GET", "/" + path, AccessLevel.OPEN, check.operation()));
+                described.add(
+                        new Described("GET", "/" + path, AccessLevel.OPEN, check.operation()));
             }
         }
     }
@@ -258,7 +267,8 @@ public final class Routes implements AutoCloseable {
                         .query(
                                 ConfigEndpoint.DRY_RUN,
                                 "If `true`, validates the change without applying it, and returns the resulting `config` with `notes`.")
-                        .responses(400, "The body is not a JSON object or contains an invalid value.")
+                        .responses(
+                                400, "The body is not a JSON object or contains an invalid value.")
                         .responses(
                                 409,
                                 "Concurrent changes of the configuration have come first too many times.")
@@ -274,7 +284,8 @@ public final class Routes implements AutoCloseable {
                         .query(
                                 ConfigEndpoint.DRY_RUN,
                                 "If `true`, validates the change without applying it, and returns the resulting `config` with `notes`.")
-                        .responses(400, "The body is not a JSON object or contains an invalid value.")
+                        .responses(
+                                400, "The body is not a JSON object or contains an invalid value.")
                         .responses(502, "The DCS rejected the write.")
                         .responses(503, DCS_UNREACHABLE),
                 config::put);
@@ -364,7 +375,8 @@ public final class Routes implements AutoCloseable {
                                 "The cluster has no leader, this member is the leader, another operation is in progress, or a check has found that the clone would fail."),
                 operator::reinitialize);
         change("POST", "/reload", ReloadEndpoint.operation(), new ReloadEndpoint(program));
-        // Patroni has this route for its own tests. Tamada is stopped by its process manager instead.
+        // Patroni has this route for its own tests. Tamada is stopped by its process manager
+        // instead.
         change(
                 "POST",
                 "/sigterm",
@@ -529,7 +541,8 @@ public final class Routes implements AutoCloseable {
             Endpoint forwarding = members.forwarding(entry.getValue());
             read(
                     "/members/{name}/" + action,
-                    OpenApiOperation.of("Forwards the request to the named member's `/" + action + "`.")
+                    OpenApiOperation.of(
+                                    "Forwards the request to the named member's `/" + action + "`.")
                             .responses(200, "The member's response.")
                             .responses(404, "The member does not exist.")
                             .responses(504, "The member did not respond."),
@@ -568,7 +581,8 @@ public final class Routes implements AutoCloseable {
                 new ConsoleEndpoint()::file);
         open(
                 "/openapi.json",
-                OpenApiOperation.of("Returns this API description.").responses(200, "An OpenAPI document."),
+                OpenApiOperation.of("Returns this API description.")
+                        .responses(200, "An OpenAPI document."),
                 new LimitedEndpoint(1, _ -> Response.json(200, OpenApi.of(described))));
     }
 
@@ -585,7 +599,11 @@ public final class Routes implements AutoCloseable {
     }
 
     private void change(
-            String method, String path, AccessLevel guard, OpenApiOperation operation, Endpoint endpoint) {
+            String method,
+            String path,
+            AccessLevel guard,
+            OpenApiOperation operation,
+            Endpoint endpoint) {
         add(
                 method,
                 path,
@@ -603,7 +621,11 @@ public final class Routes implements AutoCloseable {
     }
 
     private void add(
-            String method, String path, AccessLevel guard, OpenApiOperation operation, Endpoint endpoint) {
+            String method,
+            String path,
+            AccessLevel guard,
+            OpenApiOperation operation,
+            Endpoint endpoint) {
         add(method, path, operation, new Route(guard, endpoint));
     }
 

@@ -13,8 +13,8 @@ import io.tamada.ha.model.Peer;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.auth.Authorization;
 import io.tamada.rest.auth.Authorization.AccessLevel;
-import io.tamada.rest.auth.MemberHosts;
 import io.tamada.rest.auth.MemberAddresses;
+import io.tamada.rest.auth.MemberHosts;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;
@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the sender of a failsafe request or a Citus event when only members have access.
 ///
-/// The source address is not enough to recognize a member: NAT can change it, and the members of other Citus groups have their keys elsewhere in the DCS. Refusing a real member's failsafe request would stop the primary.
+/// The source address is not enough to recognize a member: NAT can change it, and the members of
+/// other Citus groups have their keys elsewhere in the DCS. Refusing a real member's failsafe
+/// request would stop the primary.
 public record SenderCheck(HaNode node, HostProgram program, MemberHosts memberHosts) {
 
     /// Returns the route with the check before its endpoint.
@@ -63,8 +65,10 @@ public record SenderCheck(HaNode node, HostProgram program, MemberHosts memberHo
         if (view != null && memberHosts.includesWithoutWaiting(request.remote(), view)) {
             return endpoint.handle(request);
         }
-        // A member that started during the DCS outage has no view and knows no other members, but must still give its consent.
-        if (!hasPlausibleTtl(body, status) || (view != null && !matchesNamedMember(request, body, view))) {
+        // A member that started during the DCS outage has no view and knows no other members, but
+        // must still give its consent.
+        if (!hasPlausibleTtl(body, status)
+                || (view != null && !matchesNamedMember(request, body, view))) {
             return Authorization.nonMemberRefusal(request);
         }
         // The sender is not verified, so ignore the positions to which it wants the slots advanced.
@@ -73,7 +77,8 @@ public record SenderCheck(HaNode node, HostProgram program, MemberHosts memberHo
         return endpoint.handle(request.with(new Request.Read.Complete(Json.compact(confirmed))));
     }
 
-    /// Whether the request's `ttl` is at most twice the known one. The margin allows for a `ttl` that was raised just before the outage.
+    /// Whether the request's `ttl` is at most twice the known one. The margin allows for a `ttl`
+    /// that was raised just before the outage.
     private static boolean hasPlausibleTtl(Map<String, @Nullable Object> body, HaStatus status) {
         ClusterView view = status.view();
         Duration ttl = status.settings().timings().ttl();
@@ -82,8 +87,11 @@ public record SenderCheck(HaNode node, HostProgram program, MemberHosts memberHo
         return !(body.get("ttl") instanceof Long seconds) || seconds <= most;
     }
 
-    /// Whether the member that a request names is in the state that the request implies: a running leader for a consent, or a member without a leader for a vote. Such a request does no harm, whoever has sent it.
-    private boolean matchesNamedMember(Request request, Map<String, @Nullable Object> body, ClusterView view)
+    /// Whether the member that a request names is in the state that the request implies: a running
+    /// leader for a consent, or a member without a leader for a vote. Such a request does no harm,
+    /// whoever has sent it.
+    private boolean matchesNamedMember(
+            Request request, Map<String, @Nullable Object> body, ClusterView view)
             throws InterruptedException {
         MemberName name = FailsafeEndpoint.name(body);
         if (name == null) {

@@ -69,8 +69,7 @@ record SwitchoverEndpoint(HaNode node, DcsCommands store, HealthSurvey survey) {
                             : Response.error(status, ErrorCode.INVALID_REQUEST, text);
             case LeaderChangeBody.Valid(FailoverRequest request) ->
                     switch (store.read()) {
-                        case ReadResult.Unknown(String problem) ->
-                                DcsCommands.unreachable(problem);
+                        case ReadResult.Unknown(String problem) -> DcsCommands.unreachable(problem);
                         case ReadResult.Seen(ClusterView view) -> run(request, view, async);
                     };
         };
@@ -124,7 +123,8 @@ record SwitchoverEndpoint(HaNode node, DcsCommands store, HealthSurvey survey) {
         return checkedLater ? null : PlanEndpoint.response(refused);
     }
 
-    /// Polls until a new leader serves, the request is removed from the DCS, or the timeout expires. Without `async`, the timeout and the messages are Patroni's.
+    /// Polls until a new leader serves, the request is removed from the DCS, or the timeout
+    /// expires. Without `async`, the timeout and the messages are Patroni's.
     private Response result(
             FailoverRequest request,
             ClusterView before,
@@ -175,7 +175,8 @@ record SwitchoverEndpoint(HaNode node, DcsCommands store, HealthSurvey survey) {
     private String why(ClusterView view, FailoverRequest request, Instant requested)
             throws InterruptedException {
         MemberStatus member = LeaderChangeWatch.decider(view, request);
-        // Wait for another HA cycle, because a decision reaches the journal only after its DCS write has returned.
+        // Wait for another HA cycle, because a decision reaches the journal only after its DCS
+        // write has returned.
         HaStatus _ = node.freshStatus(POLL_INTERVAL);
         String reason =
                 member == null

@@ -5,7 +5,8 @@ import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.util.Map;
 
-/// Handles `/upgrade`, which reports the facts about a major upgrade that only this member's host knows.
+/// Handles `/upgrade`, which reports the facts about a major upgrade that only this member's host
+/// knows.
 record UpgradeEndpoint(HostProgram program) {
 
     Response get(Request request) throws InterruptedException {

@@ -55,7 +55,9 @@ public final class LiveJson {
         return doc;
     }
 
-    /// Returns which dynamic configuration the member has, and whether it is applied. The configuration is identified by the revision of its key, because a hash of the content would help to guess the secrets in it.
+    /// Returns which dynamic configuration the member has, and whether it is applied. The
+    /// configuration is identified by the revision of its key, because a hash of the content would
+    /// help to guess the secrets in it.
     public static Map<String, Object> config(HaStatus status, boolean applied) {
         ClusterView view = status.view();
         Map<String, Object> config = new LinkedHashMap<>();

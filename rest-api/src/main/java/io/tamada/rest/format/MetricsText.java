@@ -291,7 +291,8 @@ public final class MetricsText {
                 switch (health.state()) {
                     case HEALTHY -> "0";
                     case DEGRADED -> "1";
-                    // Alert rules use the lowest value of all members. A member that cannot reach the leader must not hide an outage that the leader reports.
+                    // Alert rules use the lowest value of all members. A member that cannot reach
+                    // the leader must not hide an outage that the leader reports.
                     case UNAVAILABLE, UNKNOWN -> "2";
                 });
         gauge(
@@ -342,7 +343,8 @@ public final class MetricsText {
                 .forEach(name -> sample("tamada_member_drained", "1", "member", name.value()));
     }
 
-    /// Adds the replication lag of each member. It is omitted while the DCS is unreachable, because the published positions are stale.
+    /// Adds the replication lag of each member. It is omitted while the DCS is unreachable, because
+    /// the published positions are stale.
     private void walGaps() {
         ClusterView view = status.view();
         if (view == null || !status.isViewFreshAt(now)) {

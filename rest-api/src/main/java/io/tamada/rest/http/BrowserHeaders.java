@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///   HTTPS and to localhost
 /// @param origin the `Origin` header: the page's origin, or the string `null` if it is hidden
 /// @param host the `Host` header: the name under which the browser reached this member
-public record BrowserHeaders(@Nullable String site, @Nullable String origin, @Nullable String host) {
+public record BrowserHeaders(
+        @Nullable String site, @Nullable String origin, @Nullable String host) {
 
     static final BrowserHeaders NONE = new BrowserHeaders(null, null, null);
 }

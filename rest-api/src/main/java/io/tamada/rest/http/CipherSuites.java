@@ -42,7 +42,8 @@ public final class CipherSuites {
                         .toList();
     }
 
-    /// Returns the cipher suites that the listener can use. They are not taken from the default context, which an application can replace.
+    /// Returns the cipher suites that the listener can use. They are not taken from the default
+    /// context, which an application can replace.
     private static String[] supported() {
         try {
             return TlsManagers.context(null, TlsManagers.lenient(null))

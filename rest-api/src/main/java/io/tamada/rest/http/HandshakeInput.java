@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 
-/// The stream from which TLS reads a client's bytes. During the handshake, the thread holds a permit of [HandshakeLimiter] while it computes, and releases it while it waits for the client.
+/// The stream from which TLS reads a client's bytes. During the handshake, the thread holds a
+/// permit of [HandshakeLimiter] while it computes, and releases it while it waits for the client.
 final class HandshakeInput extends FilterInputStream {
 
     private final HandshakeLimiter limiter;

@@ -12,7 +12,8 @@ final class HandshakeLimiter {
 
     private final Semaphore permits = new Semaphore(AT_ONCE_MAX, true);
 
-    /// Only one new handshake at a time waits for a permit, so that the handshakes in progress finish in time.
+    /// Only one new handshake at a time waits for a permit, so that the handshakes in progress
+    /// finish in time.
     private final Semaphore newcomer = new Semaphore(1, true);
 
     void acquireFirst() throws InterruptedException {

@@ -75,7 +75,8 @@ final class HttpConnection implements Runnable {
         this.idleSince = new AtomicLong(listener.uptimeNanos());
     }
 
-    /// Returns the listener's uptime at which the connection became idle; `Long.MAX_VALUE` during a request.
+    /// Returns the listener's uptime at which the connection became idle; `Long.MAX_VALUE` during a
+    /// request.
     long idleSince() {
         return idleSince.get();
     }
@@ -120,7 +121,8 @@ final class HttpConnection implements Runnable {
         }
     }
 
-    /// Queues the connection for a thread. Its idle time is reset, so that it is not closed while it waits.
+    /// Queues the connection for a thread. Its idle time is reset, so that it is not closed while
+    /// it waits.
     private void requestArrived() {
         begun = true;
         idleSince.updateAndGet(since -> since == CLOSED ? CLOSED : listener.uptimeNanos());
@@ -153,7 +155,8 @@ final class HttpConnection implements Runnable {
         return idleSince.getAndSet(BUSY) != CLOSED;
     }
 
-    /// Serves one request. The TLS handshake and the first request are guarded as one transfer, which limits clients that send nothing.
+    /// Serves one request. The TLS handshake and the first request are guarded as one transfer,
+    /// which limits clients that send nothing.
     ///
     /// @return whether another request may follow
     private boolean serve() throws IOException {
@@ -253,7 +256,8 @@ final class HttpConnection implements Runnable {
                         && listener.keepsAlive(client);
         try (MemoryPool.Share share = listener.responses().share()) {
             if (response.length() > ONE_WRITE_MAX && !share.growTo(response.length())) {
-                // There is no memory for the body. A command still gets its status code, because it has been executed.
+                // There is no memory for the body. A command still gets its status code, because it
+                // has been executed.
                 response = Request.isRead(head.method()) ? Response.busy() : response.withoutBody();
             }
             send(response, head.method().equals("HEAD"), keepAlive);
@@ -280,7 +284,8 @@ final class HttpConnection implements Runnable {
                 head.header("authorization"),
                 head.header("tamada-recipient"),
                 hasClientCertificate,
-                new BrowserHeaders(head.header("sec-fetch-site"), head.header("origin"), head.header("host")),
+                new BrowserHeaders(
+                        head.header("sec-fetch-site"), head.header("origin"), head.header("host")),
                 (bytesMax, room) -> read(head, body, bytesMax, room));
     }
 

@@ -140,7 +140,9 @@ public final class HttpTransport implements AutoCloseable {
                     .filter(soft -> soft.matches("\\d{1,9}"))
                     .mapToLong(Long::parseLong)
                     .map(files ->
-                            Math.min(CONNECTIONS_MAX, files - Math.min(RESERVED_DESCRIPTORS, files / 2)))
+                            Math.min(
+                                    CONNECTIONS_MAX,
+                                    files - Math.min(RESERVED_DESCRIPTORS, files / 2)))
                     .findFirst()
                     .orElse(CONNECTIONS_MAX);
         } catch (IOException e) {
@@ -290,7 +292,8 @@ public final class HttpTransport implements AutoCloseable {
         return time.wall();
     }
 
-    /// Returns the time since the listener started, by which idle connections are measured. It is never negative.
+    /// Returns the time since the listener started, by which idle connections are measured. It is
+    /// never negative.
     long uptimeNanos() {
         return socketTime.nanos() - startedNanos;
     }

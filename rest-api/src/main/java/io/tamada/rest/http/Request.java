@@ -39,7 +39,8 @@ public record Request(
     public interface Body {
         /// Reads the body.
         ///
-        /// @param room is called with the new size in bytes before the body grows, and returns false if there is no memory for it
+        /// @param room is called with the new size in bytes before the body grows, and returns
+        ///   false if there is no memory for it
         Read read(int bytesMax, LongPredicate room);
     }
 

@@ -32,7 +32,8 @@ record RequestHead(
     private static final String LENGTH = "content-length";
     private static final String ENCODING = "transfer-encoding";
 
-    /// The headers that must not be repeated, because a proxy might use another of their values than this server does.
+    /// The headers that must not be repeated, because a proxy might use another of their values
+    /// than this server does.
     private static final Set<String> ONLY_ONCE = Set.of(LENGTH, ENCODING, "host");
 
     private static final String TOKEN = "[!#$%&'*+.^_`|~0-9A-Za-z-]+";

@@ -53,7 +53,8 @@ final class ResponseHead {
     private static String date(Instant now) {
         Date date = lastDate;
         if (date.second() != now.getEpochSecond()) {
-            // Format the date by hand, because a `DateTimeFormatter` would load the locale data for the names.
+            // Format the date by hand, because a `DateTimeFormatter` would load the locale data for
+            // the names.
             OffsetDateTime utc = now.atOffset(ZoneOffset.UTC);
             String text =
                     String.format(

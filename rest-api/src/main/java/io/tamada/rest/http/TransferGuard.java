@@ -179,7 +179,8 @@ public final class TransferGuard implements AutoCloseable {
             return first;
         }
 
-        /// Aborts the transfer if it is overdue. The deadline is read only once, because another transfer could start before a second read.
+        /// Aborts the transfer if it is overdue. The deadline is read only once, because another
+        /// transfer could start before a second read.
         void abortIfOverdue(long now) {
             long at = deadline.get();
             if (now > at) {

@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The threads that serve requests, in the order of their arrival.
 ///
-/// Only a few requests are active at a time, so a flood of them uses few threads and leaves CPU time for the HA loop. A request that blocks keeps its thread but is no longer counted as active, which lets a queued request start.
+/// Only a few requests are active at a time, so a flood of them uses few threads and leaves CPU
+/// time for the HA loop. A request that blocks keeps its thread but is no longer counted as active,
+/// which lets a queued request start.
 final class Workers {
 
     static final int ACTIVE_MAX = 8;
 
-    /// The maximum number of threads. It exceeds the number of transfers, handlers and streams that can block at the same time.
+    /// The maximum number of threads. It exceeds the number of transfers, handlers and streams that
+    /// can block at the same time.
     static final int THREADS_MAX = 768;
 
     /// If no queued request has started for this long, the active requests are considered blocked.
@@ -60,7 +63,8 @@ final class Workers {
         dispatch();
     }
 
-    /// Marks the current thread's request as blocked, because it is about to wait for its client. A queued request may then start.
+    /// Marks the current thread's request as blocked, because it is about to wait for its client. A
+    /// queued request may then start.
     synchronized void markBlocked() {
         if (active.remove(CURRENT.get())) {
             dispatch();
@@ -89,7 +93,8 @@ final class Workers {
             try {
                 threads.execute(() -> work(worker));
             } catch (OutOfMemoryError | RejectedExecutionException _) {
-                // The pool is closed, or the operating system refuses another thread. The request stays queued until a thread is free.
+                // The pool is closed, or the operating system refuses another thread. The request
+                // stays queued until a thread is free.
                 return;
             }
             working++;

@@ -16,7 +16,8 @@ public final class ProductVersion {
 
     private ProductVersion() {}
 
-    /// Reads the version from the Maven metadata. The manifest is not used, because in an application's self-contained jar it has the version of that application.
+    /// Reads the version from the Maven metadata. The manifest is not used, because in an
+    /// application's self-contained jar it has the version of that application.
     private static String own() {
         Properties artifact = new Properties();
         try (InputStream file =

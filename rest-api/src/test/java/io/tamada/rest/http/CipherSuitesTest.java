@@ -33,7 +33,8 @@ class CipherSuitesTest {
                 "FIPS:!SHA",
                 "ECDHE-RSA-AES128-GCM-SHA256:DHE-RSA-AES256-SHA:ECDHE-ECDSA-CHACHA20-POLY1305"
             })
-    void a_list_selects_what_it_selects_in_open_ssl(String list) throws IOException, InterruptedException {
+    void a_list_selects_what_it_selects_in_open_ssl(String list)
+            throws IOException, InterruptedException {
         Process openssl = new ProcessBuilder("openssl", "ciphers", "-stdname", list).start();
         List<String> expected =
                 new String(openssl.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)

@@ -64,7 +64,8 @@ class WorkersTest {
     }
 
     @Test
-    void requests_that_wait_for_clients_let_others_start_up_to_the_thread_limit() throws InterruptedException {
+    void requests_that_wait_for_clients_let_others_start_up_to_the_thread_limit()
+            throws InterruptedException {
         for (int i = 0; i < Workers.THREADS_MAX + 1; i++) {
             workers.execute(() -> {
                 workers.markBlocked();

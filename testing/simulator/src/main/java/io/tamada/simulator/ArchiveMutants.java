@@ -76,7 +76,9 @@ final class ArchiveMutants {
                                 new Flaw() {
                                     @Override
                                     public FileDisposition fate(FileDisposition fate) {
-                                        return fate instanceof FileDisposition.Ask ? new FileDisposition.Deliver() : fate;
+                                        return fate instanceof FileDisposition.Ask
+                                                ? new FileDisposition.Deliver()
+                                                : fate;
                                     }
                                 })),
                 ServerMutant.planted(

@@ -3,8 +3,8 @@ package io.tamada.simulator;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.pg.config.ConfigPlan;
 import io.tamada.pg.config.ConfigPlan.Failure;
-import io.tamada.pg.config.ConfigPlan.Step;
 import io.tamada.pg.config.ConfigPlan.Selection;
+import io.tamada.pg.config.ConfigPlan.Step;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.server.StartRecord.Fallback;
 import io.tamada.pg.settings.ServerConfig;
@@ -49,7 +49,8 @@ final class ConfigMutants {
                         "a value that waits for a restart is remembered as one that works",
                         new Plan() {
                             @Override
-                            public ServerConfig inEffect(Selection written, PendingRestart pending) {
+                            public ServerConfig inEffect(
+                                    Selection written, PendingRestart pending) {
                                 return ConfigPlan.inEffect(written, PendingRestart.NONE);
                             }
                         }),

@@ -3,8 +3,8 @@ package io.tamada.simulator;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.replication.CommitRelease;
-import io.tamada.pg.replication.SlotCopyVerification;
 import io.tamada.pg.replication.SlotChanges;
+import io.tamada.pg.replication.SlotCopyVerification;
 import io.tamada.pg.replication.SlotStep;
 import io.tamada.simulator.world.ReplicationPlans;
 import java.util.ArrayList;
@@ -52,7 +52,9 @@ final class SlotMutants {
                         new ReplicationPlans() {
                             @Override
                             public boolean covers(
-                                    SlotCopyVerification proof, @Nullable Integer kept, int needed) {
+                                    SlotCopyVerification proof,
+                                    @Nullable Integer kept,
+                                    int needed) {
                                 return kept != null && needed >= kept;
                             }
                         }),

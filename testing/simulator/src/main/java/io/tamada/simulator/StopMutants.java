@@ -35,7 +35,8 @@ final class StopMutants {
                         port ->
                                 port.blockers()
                                         .plant((plan, _) ->
-                                                new BlockerPlan.Step.EndOldest(plan.nextBatchSize()))),
+                                                new BlockerPlan.Step.EndOldest(
+                                                        plan.nextBatchSize()))),
                 ServerMutant.planted(
                         "pinned-buffer-holds-replay",
                         "only sessions that are known to be in the way end",

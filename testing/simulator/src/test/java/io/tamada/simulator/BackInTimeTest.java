@@ -96,7 +96,8 @@ class BackInTimeTest {
     }
 
     @Test
-    void a_lagging_standby_does_not_lead_while_those_with_its_missing_commits_cannot_reach_the_dcs() {
+    void
+            a_lagging_standby_does_not_lead_while_those_with_its_missing_commits_cannot_reach_the_dcs() {
         for (Map<String, Object> mode : SYNCHRONOUS) {
             Scenario s = cluster(Variant.PRODUCTION, mode);
             Fault lag = new Fault.StopStreaming("c");

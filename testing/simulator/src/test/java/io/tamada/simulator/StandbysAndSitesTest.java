@@ -64,7 +64,8 @@ class StandbysAndSitesTest {
 
     @ParameterizedTest
     @CsvSource({"ab, any, b", "abc, any, bc", "abc, remote_only, c"})
-    void without_a_better_standby_commits_keep_waiting(String members, String crossSite, String stalled) {
+    void without_a_better_standby_commits_keep_waiting(
+            String members, String crossSite, String stalled) {
         Scenario cluster = cluster(members, true, crossSite);
         String before = voters(cluster);
         cluster.awaitSamePosition(members.split("", 0));

@@ -127,7 +127,8 @@ class SwitchoverToAsynchronousStandbyTest {
     /// The synchronous standby does not wait for a candidate that cannot win the election.
     @ParameterizedTest
     @ValueSource(strings = {"true", "quorum"})
-    void a_leader_that_is_lost_before_the_candidate_is_synchronous_is_replaced_in_time(String mode) {
+    void a_leader_that_is_lost_before_the_candidate_is_synchronous_is_replaced_in_time(
+            String mode) {
         Scenario s =
                 cluster(
                         Map.of("synchronous_mode", mode, "synchronous_cross_site", "prefer_local"),

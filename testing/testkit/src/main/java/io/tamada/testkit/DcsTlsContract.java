@@ -30,7 +30,8 @@ public abstract class DcsTlsContract {
     protected abstract DistributedConfigStore open(Path ca, Path certificate, Path key);
 
     @Test
-    void tls_failures_are_named_and_end_when_the_files_are_renewed(@TempDir Path folder) throws Exception {
+    void tls_failures_are_named_and_end_when_the_files_are_renewed(@TempDir Path folder)
+            throws Exception {
         Certificates authority = Certificates.authority(folder.resolve("authority"));
         Certificates stranger = Certificates.authority(folder.resolve("stranger"));
         Certificates.Signed own = authority.sign("server", "127.0.0.1");

@@ -22,8 +22,8 @@ class RejectedCertificateTest {
     private static final String HOST = "127.0.0.1";
 
     @Test
-    void the_rejection_is_reported_even_if_the_server_closes_before_the_request(@TempDir Path directory)
-            throws Exception {
+    void the_rejection_is_reported_even_if_the_server_closes_before_the_request(
+            @TempDir Path directory) throws Exception {
         Certificates authority = Certificates.authority(directory);
         PemTls server = tls(authority, authority.sign("server", HOST));
         PemTls client = tls(authority, authority.signExpired("client"));

@@ -207,7 +207,8 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
                 news.removeAll(confirmed.accepted().basis());
                 if (!news.isEmpty()) {
                     return Results.refused(
-                            Reason.CONFLICT, Plan.CHANGED + " (" + ConfigRefusalText.of(news) + ")");
+                            Reason.CONFLICT,
+                            Plan.CHANGED + " (" + ConfigRefusalText.of(news) + ")");
                 }
             }
             switch (access.dcs()

@@ -72,7 +72,8 @@ public record ConfigHistoryReader(ClusterAccess access) {
             return masked;
         }
         if (ask == null) {
-            throw new InvalidRequest(Reason.INVALID_REQUEST, ConfigSecrets.missingSecretsMessage(missing));
+            throw new InvalidRequest(
+                    Reason.INVALID_REQUEST, ConfigSecrets.missingSecretsMessage(missing));
         }
         return ConfigSecrets.replaced(
                 masked, (place, value) -> missing.contains(place) ? filled(place, ask) : value);
@@ -132,7 +133,8 @@ public record ConfigHistoryReader(ClusterAccess access) {
     private MemberConfigHistory bestHistory() {
         List<MemberConfigHistory> asked =
                 MemberFacts.concurrently(access.dcs().read().members(), this::readMemberHistory);
-        List<MemberConfigHistory> all = asked.stream().filter(one -> !one.revisions().isEmpty()).toList();
+        List<MemberConfigHistory> all =
+                asked.stream().filter(one -> !one.revisions().isEmpty()).toList();
         MemberConfigHistory recent =
                 all.stream()
                         .max(Comparator.comparing(MemberConfigHistory::previousTime))

@@ -14,9 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The directory of segments that form the log. This class is not thread-safe.
 ///
-/// Segments are named after their first index, and each continues the previous one. A segment that restarts the log, after a snapshot was installed, makes all earlier ones obsolete. They are deleted when it is found.
+/// Segments are named after their first index, and each continues the previous one. A segment that
+/// restarts the log, after a snapshot was installed, makes all earlier ones obsolete. They are
+/// deleted when it is found.
 ///
-/// Entries that are discarded from the start of the log stay readable until more segments are discarded. The consensus library checks that an entry exists and then reads it without a lock. A snapshot can come between the two, and the library stops the node if the entry is gone.
+/// Entries that are discarded from the start of the log stay readable until more segments are
+/// discarded. The consensus library checks that an entry exists and then reads it without a lock. A
+/// snapshot can come between the two, and the library stops the node if the entry is gone.
 final class SegmentFiles {
 
     private static final String SUFFIX = ".log";

@@ -48,7 +48,8 @@ public final class SegmentLog implements LogStorage {
     /// The first and the last index. The last is zero if the log has never had an entry.
     public record Extent(long first, long last) {}
 
-    public SegmentLog(Path directory, int segmentBytes, AppendListener appending, LastIndexListener end) {
+    public SegmentLog(
+            Path directory, int segmentBytes, AppendListener appending, LastIndexListener end) {
         this.end = end;
         this.appending = appending;
         files = new SegmentFiles(directory, segmentBytes);

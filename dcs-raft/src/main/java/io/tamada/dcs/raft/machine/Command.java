@@ -20,8 +20,8 @@ public sealed interface Command {
 
     /// Renews a session, so that it lasts at least this long from now.
     ///
-    /// @param ownedKey a key that the session must own, or the outcome is [CommandOutcome.NotOwner]; empty
-    ///   for no check
+    /// @param ownedKey a key that the session must own, or the outcome is
+    ///   [CommandOutcome.NotOwner]; empty for no check
     record RenewSession(long session, long ttlNanos, String ownedKey) implements Command {}
 
     /// Only advances the log's time to its stamp.

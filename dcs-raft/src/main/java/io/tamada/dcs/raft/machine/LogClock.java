@@ -76,9 +76,13 @@ public final class LogClock {
         }
     }
 
-    /// Moves the anchor to an applied entry. Must be called after each applied entry and each loaded snapshot, with the resulting machine time. An entry read from disk is treated as received now.
+    /// Moves the anchor to an applied entry. Must be called after each applied entry and each
+    /// loaded snapshot, with the resulting machine time. An entry read from disk is treated as
+    /// received now.
     ///
-    /// The term is compared because the arrival recorded for the index may belong to an older entry that was never committed. A snapshot replaces such an entry without notice, and the library can apply the replacement before it reports its arrival.
+    /// The term is compared because the arrival recorded for the index may belong to an older entry
+    /// that was never committed. A snapshot replaces such an entry without notice, and the library
+    /// can apply the replacement before it reports its arrival.
     public synchronized void applied(long index, long term, long machineTime) {
         Arrival arrival = received.get(index);
         anchorTime = machineTime;

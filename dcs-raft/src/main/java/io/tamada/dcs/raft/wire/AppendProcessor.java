@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// lock that the thread may need.
 final class AppendProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
 
-    /// @param executor required by the superclass; [RaftRpcHandlers] runs appends on the executor of their connection instead
+    /// @param executor required by the superclass; [RaftRpcHandlers] runs appends on the executor
+    ///   of their connection instead
     AppendProcessor(Executor executor) {
         super(executor, AppendEntriesResponse.getDefaultInstance());
     }

@@ -4,9 +4,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Limits the total heap used by incoming connections. A request counts from its first byte until it is answered, and a response until it is written.
+/// Limits the total heap used by incoming connections. A request counts from its first byte until
+/// it is answered, and a response until it is written.
 ///
-/// When the limit is exceeded, the connection that uses the most is closed. Heartbeats and lease renewals are small, so their connections stay open. A leader that sends a long log too quickly reconnects and continues after the entries that have arrived.
+/// When the limit is exceeded, the connection that uses the most is closed. Heartbeats and lease
+/// renewals are small, so their connections stay open. A leader that sends a long log too quickly
+/// reconnects and continues after the entries that have arrived.
 final class Backlog {
 
     private static final System.Logger LOG = System.getLogger(Backlog.class.getName());

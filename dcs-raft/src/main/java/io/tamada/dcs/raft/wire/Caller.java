@@ -77,7 +77,8 @@ public final class Caller implements AutoCloseable {
     }
 
     /// Sends a request, or queues it until the connection is established.
-    public void call(Address to, int type, byte[] body, long timeoutMillis, ResponseCallback answer) {
+    public void call(
+            Address to, int type, byte[] body, long timeoutMillis, ResponseCallback answer) {
         channel(to).send(new Call(type, body, answer), timeoutMillis);
     }
 

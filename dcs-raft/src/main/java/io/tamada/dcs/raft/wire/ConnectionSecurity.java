@@ -6,7 +6,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// The passwords and TLS settings for connections. While these are being changed, a node accepts both the old and the new ones.
+/// The passwords and TLS settings for connections. While these are being changed, a node accepts
+/// both the old and the new ones.
 ///
 /// @param secrets the accepted secrets, in the order in which they are tried
 /// @param tls supplies the context for each new connection; null without TLS
@@ -21,7 +22,8 @@ public record ConnectionSecurity(
     List<SecurityMode> modes() {
         return Stream.of(true, false)
                 .filter(secured -> secured ? tls != null : plain)
-                .flatMap(secured -> secrets.stream().map(secret -> new SecurityMode(secret, secured)))
+                .flatMap(secured ->
+                        secrets.stream().map(secret -> new SecurityMode(secret, secured)))
                 .toList();
     }
 }

@@ -29,8 +29,10 @@ record Frame(boolean request, long id, int type, byte[] body) {
 
     /// Reads the next frame of a connection: its length and its encrypted bytes.
     ///
-    /// @param hasMemoryFor decides whether a body of the given size may be read; called before memory is allocated for it
-    static Frame read(DataInput in, FrameCipher cipher, IntPredicate hasMemoryFor) throws IOException {
+    /// @param hasMemoryFor decides whether a body of the given size may be read; called before
+    ///   memory is allocated for it
+    static Frame read(DataInput in, FrameCipher cipher, IntPredicate hasMemoryFor)
+            throws IOException {
         int length = in.readInt();
         if (length < HEAD + FrameCipher.TAG || length > MAX + FrameCipher.TAG) {
             throw new IOException("invalid frame length: " + length + " bytes");

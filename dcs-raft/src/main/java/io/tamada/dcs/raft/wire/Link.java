@@ -59,7 +59,8 @@ final class Link implements Closeable {
         this.socket = socket;
         this.name = socket.getInetAddress().getHostAddress() + ":" + socket.getPort();
         this.peerGroup = keys.peerGroup();
-        this.securityMode = new ConnectionSecurity.SecurityMode(keys.secret(), socket instanceof SSLSocket);
+        this.securityMode =
+                new ConnectionSecurity.SecurityMode(keys.secret(), socket instanceof SSLSocket);
         this.decrypting = FrameCipher.forDecryption(keys.receiving());
         this.encrypting = FrameCipher.forEncryption(keys.sending());
     }

@@ -28,10 +28,12 @@ public final class Listener implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /// The maximum number of authenticated connections. A new one replaces the one that has been idle for longest.
+    /// The maximum number of authenticated connections. A new one replaces the one that has been
+    /// idle for longest.
     static final int LINKS_MAX = 512;
 
-    /// The memory limit for pending requests and responses. It is enough for the largest response, and is a quarter of a standalone voter's heap.
+    /// The memory limit for pending requests and responses. It is enough for the largest response,
+    /// and is a quarter of a standalone voter's heap.
     static final int BACKLOG_BYTES = 12 << 20;
 
     private final Network network;
@@ -73,7 +75,8 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    /// Estimates the memory that a request needs: it is decrypted, copied and parsed, and may get a thread.
+    /// Estimates the memory that a request needs: it is decrypted, copied and parsed, and may get a
+    /// thread.
     private static long requestCost(int bodyBytes) {
         return 3L * bodyBytes + 4096;
     }

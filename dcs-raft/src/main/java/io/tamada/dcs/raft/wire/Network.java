@@ -50,7 +50,8 @@ public class Network {
         this.protection = protection;
     }
 
-    /// Sets the passwords and TLS settings for new connections. Existing ones stay open until [#closeOutdated] is called.
+    /// Sets the passwords and TLS settings for new connections. Existing ones stay open until
+    /// [#closeOutdated] is called.
     public void setProtection(ConnectionSecurity changed) {
         protection = changed;
     }
@@ -103,7 +104,8 @@ public class Network {
         }
     }
 
-    /// Whether the node is running: it accepts a connection, or rejects it because of the password or TLS.
+    /// Whether the node is running: it accepts a connection, or rejects it because of the password
+    /// or TLS.
     public boolean isRunning(Address node) {
         try (Link _ = connect(node, HANDSHAKE_MILLIS)) {
             return true;

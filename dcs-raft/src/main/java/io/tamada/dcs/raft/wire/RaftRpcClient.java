@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends the consensus library's calls to other nodes through a [Caller].
 ///
-/// The library requests connections while it holds its locks, so nothing here waits for one. On a leader, a disconnected peer is reported as disconnected, and is connected in the background. On a candidate, the request is queued instead: followers have no connections to each other, and the library would skip a disconnected peer until the next election.
+/// The library requests connections while it holds its locks, so nothing here waits for one. On a
+/// leader, a disconnected peer is reported as disconnected, and is connected in the background. On
+/// a candidate, the request is queued instead: followers have no connections to each other, and the
+/// library would skip a disconnected peer until the next election.
 final class RaftRpcClient implements RpcClient {
 
     private @Nullable Caller caller;

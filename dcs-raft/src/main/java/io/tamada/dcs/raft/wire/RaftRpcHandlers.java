@@ -48,7 +48,8 @@ public final class RaftRpcHandlers {
     private void register(Listener listener, RpcProcessor<?> processor) {
         @SuppressWarnings("unchecked")
         RpcProcessor<Object> any = (RpcProcessor<Object>) processor;
-        listener.registerHandler(Messages.typeOf(processor.interest()), incoming -> dispatch(any, incoming));
+        listener.registerHandler(
+                Messages.typeOf(processor.interest()), incoming -> dispatch(any, incoming));
     }
 
     private void dispatch(RpcProcessor<Object> processor, Listener.IncomingRequest incoming)
@@ -82,7 +83,8 @@ public final class RaftRpcHandlers {
             incoming.answer(Messages.typeOf(response), ((Message) response).toByteArray());
         }
 
-        /// Not supported. Only the library's own append processor calls this, and [AppendProcessor] replaces it.
+        /// Not supported. Only the library's own append processor calls this, and [AppendProcessor]
+        /// replaces it.
         @Override
         public Connection getConnection() {
             throw new IllegalStateException("connection attributes are not supported");

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs tasks in order, on a thread that exists only while there are tasks.
 final class SerialExecutor implements Executor {
 
-    /// The maximum number of queued tasks. It is more than a leader sends without waiting for responses.
+    /// The maximum number of queued tasks. It is more than a leader sends without waiting for
+    /// responses.
     private static final int WAITING_MAX = 512;
 
     private final Executor threads;

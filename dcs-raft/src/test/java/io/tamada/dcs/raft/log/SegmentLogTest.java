@@ -100,7 +100,8 @@ class SegmentLogTest {
     }
 
     @Test
-    void discarded_segments_are_deleted_at_once_and_closed_by_the_next_snapshot() throws IOException {
+    void discarded_segments_are_deleted_at_once_and_closed_by_the_next_snapshot()
+            throws IOException {
         discardUpTo(20);
         assertThat(Files.exists(firstSegment())).isFalse();
         assertThat(deletedButOpen()).contains(firstSegment() + " (deleted)");

@@ -39,7 +39,8 @@ class KvMachineTest {
         apply(0, new Command.Put("a", "1", WHATEVER, 0));
         assertThat(apply(0, new Command.Remove("a", new Condition.At(7))))
                 .isInstanceOf(CommandOutcome.Refused.class);
-        assertThat(apply(0, new Command.Remove("a", WHATEVER))).isInstanceOf(CommandOutcome.Applied.class);
+        assertThat(apply(0, new Command.Remove("a", WHATEVER)))
+                .isInstanceOf(CommandOutcome.Applied.class);
         assertThat(machine.range("")).isEmpty();
     }
 
@@ -138,7 +139,8 @@ class KvMachineTest {
     }
 
     private long open(long stamp, long ttl) {
-        return ((CommandOutcome.SessionGranted) apply(stamp, new Command.OpenSession(ttl))).session();
+        return ((CommandOutcome.SessionGranted) apply(stamp, new Command.OpenSession(ttl)))
+                .session();
     }
 
     private CommandOutcome apply(long stamp, Command command) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Simulates several nodes that have their own clocks and share one log. The leader changes, and entries reach each node with a delay.
+/// Simulates several nodes that have their own clocks and share one log. The leader changes, and
+/// entries reach each node with a delay.
 class LogClockTest {
 
     private static final long DELAY_MAX = 40;
@@ -241,7 +242,8 @@ class LogClockTest {
 
     /// The library applies entries from memory, while its disk thread still removes the old ones.
     @Test
-    void an_entry_that_is_applied_before_it_is_reported_does_not_count_from_the_one_that_it_replaces() {
+    void
+            an_entry_that_is_applied_before_it_is_reported_does_not_count_from_the_one_that_it_replaces() {
         LogClock clock = new LogClock(new Clock(9));
         clock.received(1, 1);
         now += 1_000;

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// While a password or TLS is being changed, nodes in adjacent steps of the change connect in both directions, and no others do.
+/// While a password or TLS is being changed, nodes in adjacent steps of the change connect in both
+/// directions, and no others do.
 class ConnectionSecurityTest {
     @TempDir private Path folder;
 

@@ -29,7 +29,9 @@ class FrameMutationTest {
                 input -> {
                     DataInputStream in = new DataInputStream(new ByteArrayInputStream(input));
                     try {
-                        assertThat(Frame.read(in, FrameCipher.forDecryption(KEY), _ -> true).bytes())
+                        assertThat(
+                                        Frame.read(in, FrameCipher.forDecryption(KEY), _ -> true)
+                                                .bytes())
                                 .isEqualTo(plain);
                     } catch (EOFException _) {
                         // This is how every connection ends.

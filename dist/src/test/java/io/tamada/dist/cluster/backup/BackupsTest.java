@@ -100,7 +100,8 @@ class BackupsTest {
     }
 
     @Test
-    void pgbackrest_restores_after_a_failover_during_an_outage_of_the_repository() throws Exception {
+    void pgbackrest_restores_after_a_failover_during_an_outage_of_the_repository()
+            throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).build();
         for (Member member : cluster.members()) {

@@ -235,7 +235,8 @@ class DisasterTest {
     /// Three disasters in a row, so it needs more time than the others.
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void the_cluster_recovers_from_the_loss_of_the_dcs_data_and_then_of_all_data() throws Exception {
+    void the_cluster_recovers_from_the_loss_of_the_dcs_data_and_then_of_all_data()
+            throws Exception {
         EtcdServer store = clusters.etcd(folder);
         Cluster cluster = archiving(clusters.in(folder).members(2).dcs(Dcs.etcd(store.port())));
         cluster.start();

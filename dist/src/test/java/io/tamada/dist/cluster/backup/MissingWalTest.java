@@ -31,7 +31,8 @@ class MissingWalTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void a_standby_reports_missing_wal_and_is_reinitialized_once_that_is_allowed() throws Exception {
+    void a_standby_reports_missing_wal_and_is_reinitialized_once_that_is_allowed()
+            throws Exception {
         Cluster cluster = clusters.in(folder).start();
         cluster.configure(
                 Map.of(

@@ -121,7 +121,8 @@ class CitusTest {
 
     @Test
     @Tag("full")
-    void a_database_that_is_added_to_the_list_is_created_and_follows_the_primaries() throws Exception {
+    void a_database_that_is_added_to_the_list_is_created_and_follows_the_primaries()
+            throws Exception {
         awaitTable(workers.awaitPrimary());
         sql("UPDATE pg_dist_authinfo SET authinfo = 'sslcert=own.crt'");
         for (Cluster group : List.of(workers, coordinators)) {
@@ -198,7 +199,8 @@ class CitusTest {
 
     @Test
     @Tag("full")
-    void a_group_fails_over_while_another_waits_for_a_query_that_cannot_be_terminated() throws Exception {
+    void a_group_fails_over_while_another_waits_for_a_query_that_cannot_be_terminated()
+            throws Exception {
         Cluster second = secondGroup();
         workers.awaitSynchronousStandby();
         second.awaitSynchronousStandby();

@@ -149,7 +149,8 @@ class CancelledCommitTest {
     }
 
     @Test
-    void a_cancelled_wait_is_an_unknown_outcome_unless_the_agent_has_released_it() throws Exception {
+    void a_cancelled_wait_is_an_unknown_outcome_unless_the_agent_has_released_it()
+            throws Exception {
         Cluster cluster = withoutStandby();
         Member primary = cluster.awaitPrimary();
         Map<String, String> outcomes = new LinkedHashMap<>();

@@ -84,7 +84,8 @@ class JdbcIdentityTest {
     /// The clusters have the same scope, member name, timeline and login.
     @ParameterizedTest
     @ValueSource(strings = {"Tamada", "Patroni"})
-    void another_cluster_at_the_address_is_refused_until_it_is_accepted(String software) throws Exception {
+    void another_cluster_at_the_address_is_refused_until_it_is_accepted(String software)
+            throws Exception {
         Member lost = JdbcTest.start(site("own"), software).awaitPrimary();
         String api = lost.restAddress();
         List<DataSource> pools =
@@ -172,7 +173,8 @@ class JdbcIdentityTest {
     }
 
     @Test
-    void a_published_host_name_aborts_no_connection_and_is_not_used_for_verification() throws Exception {
+    void a_published_host_name_aborts_no_connection_and_is_not_used_for_verification()
+            throws Exception {
         Certificates authority = Certificates.authority(folder.resolve("ca"));
         Certificates.Signed tls = authority.sign("pg", "localhost");
         Files.setPosixFilePermissions(tls.key(), PosixFilePermissions.fromString("rw-------"));

@@ -278,7 +278,8 @@ class JdbcTest {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"Tamada", "Patroni"})
-    void an_application_starts_during_a_dcs_outage_in_failsafe_mode(String software) throws Exception {
+    void an_application_starts_during_a_dcs_outage_in_failsafe_mode(String software)
+            throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster =
                 start(

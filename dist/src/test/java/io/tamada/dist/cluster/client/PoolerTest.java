@@ -222,7 +222,8 @@ class PoolerTest {
 
     @Test
     @Tag("full")
-    void a_pooler_that_cannot_be_controlled_is_an_alarm_and_an_operators_pause_is_kept() throws Exception {
+    void a_pooler_that_cannot_be_controlled_is_an_alarm_and_an_operators_pause_is_kept()
+            throws Exception {
         Cluster cluster = start("pause_timeout: 30");
         Member member = cluster.standbys().getFirst();
         PgBouncer pooler = beside(member);
@@ -255,7 +256,8 @@ class PoolerTest {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(booleans = {true, false})
-    void others_resume_when_the_leaders_agent_is_killed_in_the_pause(boolean returns) throws Exception {
+    void others_resume_when_the_leaders_agent_is_killed_in_the_pause(boolean returns)
+            throws Exception {
         Cluster cluster =
                 start(
                         "pause_timeout: 60, resume_timeout: 600",
@@ -489,7 +491,8 @@ class PoolerTest {
 
     @Test
     @Tag("full")
-    void a_forced_switchover_aborts_a_long_transaction_and_ignores_a_frozen_pooler() throws Exception {
+    void a_forced_switchover_aborts_a_long_transaction_and_ignores_a_frozen_pooler()
+            throws Exception {
         Cluster cluster = start("pause_timeout: 3, on_pause_timeout: force");
         Member old = cluster.awaitPrimary();
         Member next = cluster.standbys().getFirst();
@@ -564,7 +567,8 @@ class PoolerTest {
     @ParameterizedTest
     @Tag("full")
     @EnumSource(Step.class)
-    void no_pooler_stays_paused_when_the_agents_are_killed_during_a_switchover(Step step) throws Exception {
+    void no_pooler_stays_paused_when_the_agents_are_killed_during_a_switchover(Step step)
+            throws Exception {
         Path promoting = folder.resolve("promoting");
         Cluster cluster =
                 start(

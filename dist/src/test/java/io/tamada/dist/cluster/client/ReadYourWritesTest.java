@@ -20,7 +20,8 @@ class ReadYourWritesTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void a_replica_that_has_replayed_the_position_shows_the_row(@TempDir Path folder) throws Exception {
+    void a_replica_that_has_replayed_the_position_shows_the_row(@TempDir Path folder)
+            throws Exception {
         Cluster cluster = clusters.in(folder).members(2).start();
         Member primary = cluster.awaitPrimary();
         Member replica = cluster.standbys().getFirst();

@@ -151,7 +151,8 @@ class ConsoleAccessTest {
     }
 
     @Test
-    void with_authenticated_reads_the_console_shows_nothing_without_the_password() throws IOException {
+    void with_authenticated_reads_the_console_shows_nothing_without_the_password()
+            throws IOException {
         Member host = cluster.standbys().getFirst();
         authenticateReads(host, true);
         try {

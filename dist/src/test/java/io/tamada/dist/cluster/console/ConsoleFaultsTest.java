@@ -101,7 +101,8 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void a_change_during_the_password_prompt_is_asked_about_and_a_cancellation_is_reported() throws IOException {
+    void a_change_during_the_password_prompt_is_asked_about_and_a_cancellation_is_reported()
+            throws IOException {
         page.press("Switchover…");
         page.schedule("2099-01-01T12:00");
         page.confirm("Switch over");
@@ -125,7 +126,8 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void an_overridden_setting_needs_a_confirmation_and_its_values_fit_a_phone() throws IOException {
+    void an_overridden_setting_needs_a_confirmation_and_its_values_fit_a_phone()
+            throws IOException {
         browser.use("light", 320, 900);
         page.press("Edit configuration…");
         page.signIn();
@@ -144,7 +146,8 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void a_reinit_asks_again_if_it_would_block_commits_after_the_password_prompt() throws Exception {
+    void a_reinit_asks_again_if_it_would_block_commits_after_the_password_prompt()
+            throws Exception {
         String started = host.startTime();
         cluster.configure(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
         try {
@@ -224,7 +227,8 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void a_failover_ends_a_scheduled_switchover_and_every_line_keeps_its_legend() throws IOException {
+    void a_failover_ends_a_scheduled_switchover_and_every_line_keeps_its_legend()
+            throws IOException {
         String legend = "figure:has(#lag-chart) .reading";
         page.awaitText(legend, host.name(), other.name());
         scheduleSwitchover("2098-06-01T12:00:00+00:00");
@@ -264,7 +268,8 @@ class ConsoleFaultsTest {
     /// This test comes last, because it leaves the cluster broken.
     @Test
     @Order(Integer.MAX_VALUE)
-    void a_failover_proposes_the_best_standby_and_a_lost_member_links_to_the_others() throws Exception {
+    void a_failover_proposes_the_best_standby_and_a_lost_member_links_to_the_others()
+            throws Exception {
         cluster.configure(Map.of("pause", true));
         page.awaitText("#summary", "paused");
         ProcessHandle stalled = walReceiverOf(host);

@@ -451,7 +451,8 @@ class ConsoleTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("full")
-    void a_leader_that_stops_at_once_has_its_own_entry_in_the_history(boolean killed) throws IOException {
+    void a_leader_that_stops_at_once_has_its_own_entry_in_the_history(boolean killed)
+            throws IOException {
         Member first = cluster.awaitPrimary();
         Member brief = otherStandby();
         // Otherwise the first leader may win again.

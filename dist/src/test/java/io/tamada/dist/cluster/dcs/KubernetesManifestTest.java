@@ -48,8 +48,8 @@ class KubernetesManifestTest {
     ///   pod objects have others
     @ParameterizedTest
     @CsvSource({"::1, [::1], fd00:10::", "127.0.0.1, 127.0.0.1, 10.1.0."})
-    void pods_of_either_family_form_a_cluster_and_start_again(String podIp, String urlHost, String network)
-            throws Exception {
+    void pods_of_either_family_form_a_cluster_and_start_again(
+            String podIp, String urlHost, String network) throws Exception {
         Assumptions.assumeTrue(
                 NetworkInterface.getByInetAddress(InetAddress.ofLiteral(podIp)) != null,
                 "this machine has no address " + podIp);

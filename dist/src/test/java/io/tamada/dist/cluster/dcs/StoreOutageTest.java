@@ -41,7 +41,8 @@ class StoreOutageTest {
     @ParameterizedTest
     @CsvSource({"on, 2", "quorum, 1"})
     @Timeout(600)
-    void a_primary_keeps_running_while_enough_members_confirm_it(String mode, int enough) throws Exception {
+    void a_primary_keeps_running_while_enough_members_confirm_it(String mode, int enough)
+            throws Exception {
         EtcdServer store = clusters.etcd(folder);
         Cluster cluster = cluster(store, mode);
         Member primary = cluster.awaitPrimary();

@@ -216,7 +216,8 @@ class BackInTimeTest {
     }
 
     @Test
-    void the_cluster_recovers_after_etcd_is_restored_on_the_only_surviving_server() throws Exception {
+    void the_cluster_recovers_after_etcd_is_restored_on_the_only_surviving_server()
+            throws Exception {
         List<EtcdServer> servers = threeServers();
         Cluster cluster = on(servers).members(2).start();
         Member primary = cluster.awaitPrimary();

@@ -62,7 +62,8 @@ class ElectionTest {
     }
 
     @Test
-    void a_standby_that_is_moved_to_another_dcs_first_streams_until_the_primary_follows() throws Exception {
+    void a_standby_that_is_moved_to_another_dcs_first_streams_until_the_primary_follows()
+            throws Exception {
         Cluster cluster = twoMembers("synchronous_mode: true");
         Member primary = cluster.awaitPrimary();
         Member standby = movedStandby(cluster);
@@ -78,7 +79,8 @@ class ElectionTest {
 
     /// As at its first start after Patroni.
     @Test
-    void a_moved_standby_without_a_cluster_file_is_not_promoted_while_its_primary_runs() throws Exception {
+    void a_moved_standby_without_a_cluster_file_is_not_promoted_while_its_primary_runs()
+            throws Exception {
         Cluster cluster = twoMembers("synchronous_mode: true");
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.standbys().getFirst();

@@ -60,7 +60,8 @@ class LostCommitsTest {
     }
 
     @Test
-    void a_commit_that_waited_for_its_standby_raises_no_alarm(@TempDir Path folder) throws Exception {
+    void a_commit_that_waited_for_its_standby_raises_no_alarm(@TempDir Path folder)
+            throws Exception {
         Cluster cluster = start(folder, "{synchronous_mode: true, synchronous_mode_strict: true}");
         cluster.awaitSynchronousStandby();
         Member former = cluster.awaitPrimary();
@@ -89,7 +90,8 @@ class LostCommitsTest {
     }
 
     @Test
-    void a_former_primary_whose_wal_the_successor_has_is_not_rewound(@TempDir Path folder) throws Exception {
+    void a_former_primary_whose_wal_the_successor_has_is_not_rewound(@TempDir Path folder)
+            throws Exception {
         Cluster cluster = start(folder, "{synchronous_mode: true, synchronous_mode_strict: true}");
         cluster.awaitSynchronousStandby();
         Member former = cluster.awaitPrimary();

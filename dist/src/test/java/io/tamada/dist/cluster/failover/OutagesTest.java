@@ -338,7 +338,8 @@ class OutagesTest {
     }
 
     @Test
-    void standbys_follow_a_new_leader_without_a_rewind_role_or_a_remote_superuser() throws Exception {
+    void standbys_follow_a_new_leader_without_a_rewind_role_or_a_remote_superuser()
+            throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .settings(
@@ -375,7 +376,8 @@ class OutagesTest {
     }
 
     @Test
-    void a_standby_leader_is_rewound_when_its_source_fails_over_behind_one_address() throws Exception {
+    void a_standby_leader_is_rewound_when_its_source_fails_over_behind_one_address()
+            throws Exception {
         Cluster main =
                 clusters.in(folder.resolve("main"))
                         .members(2)

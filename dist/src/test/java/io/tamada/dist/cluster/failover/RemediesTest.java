@@ -41,7 +41,8 @@ class RemediesTest {
     }
 
     @Test
-    void a_standby_that_was_promoted_by_hand_leads_only_if_an_operator_chooses_it() throws Exception {
+    void a_standby_that_was_promoted_by_hand_leads_only_if_an_operator_chooses_it()
+            throws Exception {
         Cluster cluster = pair().dynamic("synchronous_mode: true").start();
         cluster.awaitSynchronousStandby();
         Member leader = cluster.awaitPrimary();
@@ -91,7 +92,8 @@ class RemediesTest {
     /// namespace.
     @Test
     @Tag("full")
-    void a_stranger_at_the_leaders_address_and_serializable_sessions_do_not_block_a_failover() throws Exception {
+    void a_stranger_at_the_leaders_address_and_serializable_sessions_do_not_block_a_failover()
+            throws Exception {
         Cluster cluster = pair().parameters("default_transaction_isolation: serializable").build();
         Member lost = cluster.members().getFirst();
         lost.start();

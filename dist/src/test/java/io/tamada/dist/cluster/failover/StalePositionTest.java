@@ -28,7 +28,8 @@ class StalePositionTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void a_voter_that_waits_for_the_dcs_keeps_a_standby_without_the_commit_from_winning() throws Exception {
+    void a_voter_that_waits_for_the_dcs_keeps_a_standby_without_the_commit_from_winning()
+            throws Exception {
         int etcd = clusters.etcd(folder).port();
         Cluster cluster =
                 clusters.in(folder)

@@ -91,7 +91,8 @@ class DetachedVolumeTest {
         "COVERED, IS_KILLED",
         "COVERED, RESTARTS"
     })
-    void the_primary_is_stopped_before_another_member_leads(Loss loss, Agent fate) throws Exception {
+    void the_primary_is_stopped_before_another_member_leads(Loss loss, Agent fate)
+            throws Exception {
         Member old = cluster.awaitPrimary();
         Member successor = cluster.membersExcept(old).getFirst();
         ProcessHandle agent = old.agent().orElseThrow();

@@ -55,7 +55,8 @@ class HostTroubleTest {
     }
 
     @Test
-    void a_leader_that_cannot_read_its_control_file_says_why_and_serves_again_when_it_can() throws Exception {
+    void a_leader_that_cannot_read_its_control_file_says_why_and_serves_again_when_it_can()
+            throws Exception {
         Path blocked = folder.resolve("blocked");
         Path program =
                 Files.writeString(
@@ -123,7 +124,8 @@ class HostTroubleTest {
 
     /// An application that embeds a member has Java's default way to start programs.
     @Test
-    void a_member_that_cannot_start_programs_raises_an_alarm_and_refuses_a_restart() throws Exception {
+    void a_member_that_cannot_start_programs_raises_an_alarm_and_refuses_a_restart()
+            throws Exception {
         MountNamespace host = clusters.closing(new MountNamespace());
         Member primary =
                 clusters.in(folder)
@@ -143,7 +145,8 @@ class HostTroubleTest {
     }
 
     @Test
-    void a_primary_without_its_control_file_gives_up_its_address_and_is_repaired_by_reinit() throws Exception {
+    void a_primary_without_its_control_file_gives_up_its_address_and_is_repaired_by_reinit()
+            throws Exception {
         Path callback =
                 Files.writeString(
                         folder.resolve("callback"),
@@ -188,7 +191,8 @@ class HostTroubleTest {
     }
 
     @Test
-    void the_service_is_restarted_if_its_address_is_late() throws IOException, InterruptedException {
+    void the_service_is_restarted_if_its_address_is_late()
+            throws IOException, InterruptedException {
         Member member =
                 clusters.in(folder)
                         .members(1)

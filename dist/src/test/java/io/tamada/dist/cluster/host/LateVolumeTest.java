@@ -29,7 +29,8 @@ class LateVolumeTest {
 
     @ParameterizedTest
     @CsvSource({"mnt/data, basebackup", "mnt, basebackup", "mnt/data, script"})
-    void the_data_on_a_volume_that_is_mounted_during_a_clone_is_kept(String dataDirectory, String method) throws Exception {
+    void the_data_on_a_volume_that_is_mounted_during_a_clone_is_kept(
+            String dataDirectory, String method) throws Exception {
         MountNamespace mounts = clusters.closing(new MountNamespace());
         Cluster cluster =
                 clusters.in(folder)
@@ -68,8 +69,8 @@ postgresql:
     /// The method takes a copy that another member has run on, and has a last step after that.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_replica_method_may_link_to_a_volume_but_its_unfinished_copy_is_not_started(boolean mountsIt)
-            throws Exception {
+    void a_replica_method_may_link_to_a_volume_but_its_unfinished_copy_is_not_started(
+            boolean mountsIt) throws Exception {
         MountNamespace mounts = clusters.closing(new MountNamespace());
         Cluster cluster =
                 clusters.in(folder)

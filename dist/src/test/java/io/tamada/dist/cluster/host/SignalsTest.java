@@ -24,7 +24,8 @@ class SignalsTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void an_agent_has_the_name_of_its_command_and_survives_reloads_from_its_first_moment() throws Exception {
+    void an_agent_has_the_name_of_its_command_and_survives_reloads_from_its_first_moment()
+            throws Exception {
         Member member = clusters.in(folder).members(1).build().members().getFirst();
         Path link =
                 Files.createSymbolicLink(

@@ -263,7 +263,8 @@ class ClusterClientTest {
 
     @Test
     @Tag("full")
-    void a_rolling_restart_raises_and_lowers_a_parameter_and_continues_after_a_failure() throws Exception {
+    void a_rolling_restart_raises_and_lowers_a_parameter_and_continues_after_a_failure()
+            throws Exception {
         Cluster cluster = start();
         ClusterClient client = client(cluster);
         AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());

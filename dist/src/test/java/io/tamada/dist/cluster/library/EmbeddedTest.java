@@ -154,7 +154,8 @@ class EmbeddedTest {
 
     @Test
     @Tag("full")
-    void spring_boot_exports_the_metrics_under_their_names_and_logs_the_shutdown() throws Exception {
+    void spring_boot_exports_the_metrics_under_their_names_and_logs_the_shutdown()
+            throws Exception {
         Path scrape = folder.resolve("scrape");
         Path main =
                 Files.writeString(

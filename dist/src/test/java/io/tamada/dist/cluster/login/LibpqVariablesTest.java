@@ -51,7 +51,8 @@ class LibpqVariablesTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void libpq_variables_apply_to_replication_and_queries_but_not_to_the_unix_socket() throws Exception {
+    void libpq_variables_apply_to_replication_and_queries_but_not_to_the_unix_socket()
+            throws Exception {
         Certificates authority = Certificates.authority(folder.resolve("pki"));
         Certificates.authority(folder.resolve("other"));
         Certificates.Signed signed = authority.sign("server", "127.0.0.1");

@@ -276,7 +276,8 @@ class LoginsTest {
     }
 
     @Test
-    void a_password_policy_that_refuses_hashes_sees_the_passwords_and_the_log_does_not() throws Exception {
+    void a_password_policy_that_refuses_hashes_sees_the_passwords_and_the_log_does_not()
+            throws Exception {
         Cluster cluster =
                 members(2)
                         .settings("bootstrap: {post_bootstrap: null}")
@@ -298,7 +299,8 @@ class LoginsTest {
 
     /// Java knows `IST`, and no release of PostgreSQL does.
     @Test
-    void the_time_zone_of_the_jvm_neither_prevents_a_login_nor_hides_that_of_the_server() throws Exception {
+    void the_time_zone_of_the_jvm_neither_prevents_a_login_nor_hides_that_of_the_server()
+            throws Exception {
         Cluster cluster =
                 members(1)
                         .superuserOverTcp()

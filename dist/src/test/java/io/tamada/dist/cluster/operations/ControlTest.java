@@ -351,7 +351,8 @@ class ControlTest {
                     switchover nobody --force                 | Error: This cluster has no leader
                     reinit whole pg9 --force                  | Error: No replica among provided members
                     """)
-    void bad_input_is_one_line_and_changes_nothing(String arguments, String error) throws Exception {
+    void bad_input_is_one_line_and_changes_nothing(String arguments, String error)
+            throws Exception {
         Shell.Result ran = run(arguments.strip().split(" "));
         assertThat(ran.err()).startsWith(error).hasLineCount(1);
         assertThat(ran.code()).isEqualTo(1);

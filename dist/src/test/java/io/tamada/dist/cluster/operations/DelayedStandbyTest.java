@@ -20,7 +20,8 @@ class DelayedStandbyTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void paused_replay_on_a_delayed_standby_stays_paused_and_is_listed(@TempDir Path folder) throws Exception {
+    void paused_replay_on_a_delayed_standby_stays_paused_and_is_listed(@TempDir Path folder)
+            throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(2)

@@ -157,7 +157,8 @@ class ManagedObjectsTest {
     }
 
     @Test
-    void logical_decoding_follows_the_synchronous_standby_or_is_reported_as_blocked() throws Exception {
+    void logical_decoding_follows_the_synchronous_standby_or_is_reported_as_blocked()
+            throws Exception {
         Path initdb = Programs.unpacked("postgresql-18", "usr/lib/postgresql/18/bin/initdb");
         Cluster cluster =
                 clusters.in(folder)

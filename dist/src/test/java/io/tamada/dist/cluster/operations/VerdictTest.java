@@ -90,7 +90,8 @@ class VerdictTest {
 
     @Test
     @Tag("full")
-    void routine_work_raises_no_alarm_and_guarantees_are_shown_only_with_evidence() throws Exception {
+    void routine_work_raises_no_alarm_and_guarantees_are_shown_only_with_evidence()
+            throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .dynamic("synchronous_mode: true")

@@ -127,7 +127,8 @@ class MigrationTest {
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void a_busy_mixed_cluster_survives_the_loss_of_a_patroni_and_a_tamada_leader() throws Exception {
+    void a_busy_mixed_cluster_survives_the_loss_of_a_patroni_and_a_tamada_leader()
+            throws Exception {
         BusyReplacement.play(
                 clusters.in(folder, Programs.patroni())
                         .dcs(Dcs.etcd(clusters.etcd(folder).port()))

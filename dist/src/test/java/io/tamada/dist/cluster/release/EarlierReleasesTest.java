@@ -110,7 +110,8 @@ class EarlierReleasesTest {
     /// The upgraded members are the majority of the embedded DCS, so the primary depends on them.
     @Test
     @Tag("full")
-    void a_rolling_upgrade_from_a_too_old_release_raises_an_alarm_and_stops_nothing() throws Exception {
+    void a_rolling_upgrade_from_a_too_old_release_raises_an_alarm_and_stops_nothing()
+            throws Exception {
         Software today = Programs.tamada();
         Cluster cluster = start(Programs.release(TOO_OLD), "raft");
         Member primary = cluster.awaitPrimary();

@@ -126,7 +126,8 @@ class HostIdentityTest {
     }
 
     @Test
-    void the_doctor_expects_no_replication_from_the_loopback_address_of_the_name() throws Exception {
+    void the_doctor_expects_no_replication_from_the_loopback_address_of_the_name()
+            throws Exception {
         host.edit(
                 "postgresql: {pg_hba: ['host all all 127.0.0.1/32 md5', 'hostssl replication all 10.0.0.0/24 md5']}");
         lead();

@@ -59,13 +59,15 @@ class ShippedFilesTest {
 
     @Test
     void the_generated_sample_is_safe() throws Exception {
-        a_cluster_from_each_sample_refuses_strangers_and_loses_no_commit("--generate-sample-config");
+        a_cluster_from_each_sample_refuses_strangers_and_loses_no_commit(
+                "--generate-sample-config");
     }
 
     @ParameterizedTest
     @MethodSource("others")
     @Tag("full")
-    void a_cluster_from_each_sample_refuses_strangers_and_loses_no_commit(String source) throws Exception {
+    void a_cluster_from_each_sample_refuses_strangers_and_loses_no_commit(String source)
+            throws Exception {
         int size =
                 switch (source) {
                     case "five-members.yml" -> 5;

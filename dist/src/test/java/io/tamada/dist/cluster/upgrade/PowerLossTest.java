@@ -51,7 +51,8 @@ class PowerLossTest {
     }
 
     @Test
-    void an_upgrade_survives_a_power_loss_of_the_leader_before_the_new_primary_starts() throws Exception {
+    void an_upgrade_survives_a_power_loss_of_the_leader_before_the_new_primary_starts()
+            throws Exception {
         cutAt(InterruptedUpgrades.STEPS.subList(0, 5), Cluster::awaitPrimary);
     }
 

@@ -46,7 +46,8 @@ class UpgradeKillTest {
     }
 
     @Test
-    void an_upgrade_survives_a_killed_leader_agent_before_the_new_primary_starts() throws Exception {
+    void an_upgrade_survives_a_killed_leader_agent_before_the_new_primary_starts()
+            throws Exception {
         killLeader(STEPS.subList(0, 5), Member::killAgent);
     }
 

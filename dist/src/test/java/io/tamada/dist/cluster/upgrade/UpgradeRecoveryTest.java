@@ -108,7 +108,8 @@ class UpgradeRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void the_upgraded_data_serves_again_when_the_held_standby_is_lost(boolean duringClone) throws Exception {
+    void the_upgraded_data_serves_again_when_the_held_standby_is_lost(boolean duringClone)
+            throws Exception {
         Path reached = folder.resolve("reached");
         Path block = folder.resolve("block");
         Path waits =

@@ -398,7 +398,8 @@ class UpgradeTest {
     /// `scram_iterations`, which version 15 rejects.
     @Test
     @Tag("full")
-    void a_current_pgbouncer_reports_the_version_after_an_upgrade_and_its_rollback() throws Exception {
+    void a_current_pgbouncer_reports_the_version_after_an_upgrade_and_its_rollback()
+            throws Exception {
         Cluster cluster = clusters.in(folder).members(2).build();
         List<PgBouncer> poolers = new ArrayList<>();
         for (Member member : cluster.members()) {

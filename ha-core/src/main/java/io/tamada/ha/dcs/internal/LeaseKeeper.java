@@ -38,8 +38,9 @@ public final class LeaseKeeper {
 
     private final AtomicReference<@Nullable HeldLease> held = new AtomicReference<>();
 
-    /// Numbers the uninterrupted periods in which the lease was held. The session cannot identify such a period: a
-    /// renewal can move the key to another session, and a session can outlast its key.
+    /// Numbers the uninterrupted periods in which the lease was held. The session cannot identify
+    /// such a period: a renewal can move the key to another session, and a session can outlast its
+    /// key.
     private final AtomicLong tenure = new AtomicLong();
 
     private volatile long renewedAt;
@@ -117,8 +118,8 @@ public final class LeaseKeeper {
         }
     }
 
-    /// Makes the lease expire earlier before a shorter ttl is requested. The DCS may apply the new ttl even if its
-    /// response is lost.
+    /// Makes the lease expire earlier before a shorter ttl is requested. The DCS may apply the new
+    /// ttl even if its response is lost.
     ///
     /// @return the current lease; null if none is held
     public @Nullable HeldLease shorten() {
@@ -156,8 +157,8 @@ public final class LeaseKeeper {
 
     /// Updates the local lease from the response of the DCS.
     ///
-    /// @param before the lease that was held when the request was sent; if it has been abandoned since, it is not
-    ///     restored
+    /// @param before the lease that was held when the request was sent; if it has been abandoned
+    ///   since, it is not restored
     private LeaseResult applyResult(
             LeaseResult result, long sentNanos, @Nullable HeldLease before) {
         switch (result) {

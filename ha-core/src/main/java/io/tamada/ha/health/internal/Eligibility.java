@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a member can be promoted, and if not, why. `position`, `timeline` and `lineage` describe the leader
-/// that the member would replace.
+/// Decides whether a member can be promoted, and if not, why. `position`, `timeline` and `lineage`
+/// describe the leader that the member would replace.
 ///
 /// @param lagMax how many bytes the member may be behind `position`
 /// @param timeline the timeline that the member must have reached; 0 for any
@@ -40,14 +40,15 @@ public record Eligibility(
 
     private static final int WAL_PAGE_BYTES = 8192;
 
-    /// The obstacles that concern the data. With one of them, a member's WAL position does not prove that it has the
-    /// commits that it confirmed.
+    /// The obstacles that concern the data. With one of them, a member's WAL position does not
+    /// prove that it has the commits that it confirmed.
     private static final Set<PromotionObstacle> DATA_OBSTACLES =
             Set.of(PromotionObstacle.DIVERGED, PromotionObstacle.NOT_CAUGHT_UP);
 
-    /// Compares candidates with what the last leader published, as an election does. WAL and timelines that contain no
-    /// acknowledged commit are ignored. Once the leader is gone, positions are final, and a candidate must have all WAL
-    /// that the synchronous standbys had confirmed.
+    /// Compares candidates with what the last leader published, as an election does. WAL and
+    /// timelines that contain no acknowledged commit are ignored. Once the leader is gone,
+    /// positions are final, and a candidate must have all WAL that the synchronous standbys had
+    /// confirmed.
     public static Eligibility of(ClusterView view, ClusterSettings settings) {
         Lsn acknowledged = acknowledged(view, settings);
         TimelineHistory.Switch unused = firstSwitchWithoutCommits(view, settings);
@@ -66,15 +67,15 @@ public record Eligibility(
                 view.status().lineage());
     }
 
-    /// Whether the position is certainly the end of a WAL record. PostgreSQL flushes and sends WAL up to the end of a
-    /// record or of a page. A standby that has confirmed part of a record reports only the start of that record after a
-    /// restart.
+    /// Whether the position is certainly the end of a WAL record. PostgreSQL flushes and sends WAL
+    /// up to the end of a record or of a page. A standby that has confirmed part of a record
+    /// reports only the start of that record after a restart.
     public static boolean isEndOfRecord(@Nullable Lsn position) {
         return position != null && position.value() % WAL_PAGE_BYTES != 0;
     }
 
-    /// Returns the position up to which the leader may have acknowledged commits; null unless it has published one and
-    /// synchronous replication is active.
+    /// Returns the position up to which the leader may have acknowledged commits; null unless it
+    /// has published one and synchronous replication is active.
     private static @Nullable Lsn acknowledged(ClusterView view, ClusterSettings settings) {
         return settings.replication().isSynchronous() && view.sync().value().isActive()
                 ? view.status().acknowledged()
@@ -95,8 +96,10 @@ public record Eligibility(
                         .orElse(null);
     }
 
-    /// Returns a copy that compares candidates with a running leader, which may not have published its state yet.
-    public Eligibility againstRunningLeader(Lsn now, long behindMax, int memberTimeline, Lineage history) {
+    /// Returns a copy that compares candidates with a running leader, which may not have published
+    /// its state yet.
+    public Eligibility againstRunningLeader(
+            Lsn now, long behindMax, int memberTimeline, Lineage history) {
         return new Eligibility(
                 view, settings, now, behindMax, Math.max(view.timeline(), memberTimeline), history);
     }
@@ -106,8 +109,9 @@ public record Eligibility(
         return settings.replication().isSynchronous() && view.sync().value().isActive();
     }
 
-    /// Whether an election needs a quorum of the synchronous standbys. This is also true just after quorum mode is
-    /// turned off: until the leader rewrites `/sync`, a quorum is needed to find commits that a quorum acknowledged.
+    /// Whether an election needs a quorum of the synchronous standbys. This is also true just after
+    /// quorum mode is turned off: until the leader rewrites `/sync`, a quorum is needed to find
+    /// commits that a quorum acknowledged.
     public boolean needsQuorum() {
         return isSynchronous()
                 && (settings.replication().isQuorum() || view.sync().value().quorum() > 0);
@@ -132,7 +136,8 @@ public record Eligibility(
     }
 
     /// Returns the first objection for one of the given reasons; null if there is none.
-    public @Nullable Objection firstObjection(MemberName name, PeerAnswer answer, Set<Reason> among) {
+    public @Nullable Objection firstObjection(
+            MemberName name, PeerAnswer answer, Set<Reason> among) {
         return objections(name, answer, among).findFirst().orElse(null);
     }
 
@@ -186,10 +191,14 @@ public record Eligibility(
                             : null;
             // `check_timeline` also excludes servers whose timeline is unknown.
             case OLD_TIMELINE ->
-                    history && memberTimeline < timeline && (memberTimeline > 0 || settings.checkTimeline())
+                    history
+                                    && memberTimeline < timeline
+                                    && (memberTimeline > 0 || settings.checkTimeline())
                             ? "is on %s, behind the cluster timeline %s"
                                     .formatted(
-                                            memberTimeline > 0 ? "timeline " + memberTimeline : "an unknown timeline",
+                                            memberTimeline > 0
+                                                    ? "timeline " + memberTimeline
+                                                    : "an unknown timeline",
                                             timeline)
                             : null;
             case DIVERGED ->
@@ -215,9 +224,9 @@ public record Eligibility(
         };
     }
 
-    /// Whether the member has won a later election than `/history` shows. The history may have been written after that
-    /// election, and the member may be the only one in the member lists that it wrote as the winner. The history must
-    /// not exclude it then.
+    /// Whether the member has won a later election than `/history` shows. The history may have been
+    /// written after that election, and the member may be the only one in the member lists that it
+    /// wrote as the winner. The history must not exclude it then.
     private boolean wasElectedSince(MemberName name) {
         ClusterStatus.Reservation last = view.status().reservation();
         return last != null
@@ -230,9 +239,10 @@ public record Eligibility(
         return unused != null && memberTimeline >= unused.parent().value();
     }
 
-    /// Whether the member's WAL position counts toward the quorum of an election. A member that cannot be promoted
-    /// still shows what it has confirmed, unless its data may have diverged or was replaced. Earlier releases do not
-    /// report why they cannot be promoted, so their position does not count then.
+    /// Whether the member's WAL position counts toward the quorum of an election. A member that
+    /// cannot be promoted still shows what it has confirmed, unless its data may have diverged or
+    /// was replaced. Earlier releases do not report why they cannot be promoted, so their position
+    /// does not count then.
     public static boolean hasReliablePosition(Answered a) {
         Set<PromotionObstacle> reasons = watchdogFailedReasons(a);
         return !a.watchdogFailed()
@@ -246,10 +256,11 @@ public record Eligibility(
                 .collect(Collectors.toSet());
     }
 
-    /// Returns why the member reports `watchdog_failed`. The text is generic for Patroni and earlier releases, which
-    /// give no reason.
+    /// Returns why the member reports `watchdog_failed`. The text is generic for Patroni and
+    /// earlier releases, which give no reason.
     public static String obstacles(Answered a) {
-        List<String> known = watchdogFailedReasons(a).stream().sorted().map(PromotionObstacle::text).toList();
+        List<String> known =
+                watchdogFailedReasons(a).stream().sorted().map(PromotionObstacle::text).toList();
         return known.isEmpty()
                 ? "it has no usable watchdog or storage, or its data has diverged"
                 : String.join("; ", known);
@@ -269,8 +280,8 @@ public record Eligibility(
         return hasLeft(WalHistory.of(history, 0), timeline, at);
     }
 
-    /// Whether the member has WAL that is not part of the cluster's later history. A timeline that a truncated history
-    /// no longer lists counts as diverged.
+    /// Whether the member has WAL that is not part of the cluster's later history. A timeline that
+    /// a truncated history no longer lists counts as diverged.
     private static boolean hasLeft(WalHistory cluster, int timeline, Lsn at) {
         WalHistory member =
                 WalHistory.of(Lineage.UNKNOWN, timeline == 0 ? null : Timeline.of(timeline), at);

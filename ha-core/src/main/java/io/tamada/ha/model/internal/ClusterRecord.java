@@ -15,16 +15,17 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The latest state of the cluster that a member knows. It is kept on disk, because a DCS that was restored, emptied or
-/// replaced cannot otherwise be distinguished from a current one. The record can make a member wait, but it is never
-/// used to choose a server to replicate from, because the data may be a copy.
+/// The latest state of the cluster that a member knows. It is kept on disk, because a DCS that was
+/// restored, emptied or replaced cannot otherwise be distinguished from a current one. The record
+/// can make a member wait, but it is never used to choose a server to replicate from, because the
+/// data may be a copy.
 ///
 /// @param systemId null if nothing is known
 /// @param members the members that have a key in the DCS, or that the leader expects to return
 /// @param leader the winner of the latest election; null if unknown
 /// @param progress what that leader or its predecessor has published
-/// @param configWrites the versions of `/config` that the member has seen; the configuration itself is stored
-///     separately
+/// @param configWrites the versions of `/config` that the member has seen; the configuration itself
+///   is stored separately
 public record ClusterRecord(
         @Nullable SystemId systemId,
         Map<MemberName, Address> members,
@@ -102,8 +103,8 @@ public record ClusterRecord(
         return (sync.leader() + " " + sync.standbys() + " " + sync.quorum()).hashCode();
     }
 
-    /// Whether this is a later state of the same cluster. The versions of `/sync` decide if the positions are equal,
-    /// because that key can change while no WAL is written.
+    /// Whether this is a later state of the same cluster. The versions of `/sync` decide if the
+    /// positions are equal, because that key can change while no WAL is written.
     public boolean isNewerThan(ClusterRecord other) {
         return isOfSameCluster(other)
                 && (progress.isAfter(other.progress)
@@ -115,9 +116,10 @@ public record ClusterRecord(
         return systemId != null && (other.systemId == null || systemId.equals(other.systemId));
     }
 
-    /// Whether the DCS is so outdated that an election based on it could choose a member without the latest commits. An
-    /// earlier position alone does not show that: a member that releases the lease may publish one, and its successor
-    /// changes `/sync` under a reserved timeline before it publishes its own position.
+    /// Whether the DCS is so outdated that an election based on it could choose a member without
+    /// the latest commits. An earlier position alone does not show that: a member that releases the
+    /// lease may publish one, and its successor changes `/sync` under a reserved timeline before it
+    /// publishes its own position.
     public boolean contradicts(ClusterView view) {
         ClusterRecord stored = of(view);
         ClusterStatus.Reservation elected = view.status().reservation();
@@ -128,8 +130,9 @@ public record ClusterRecord(
                 && (progress.timeline > stored.progress.timeline || !sync.equals(stored.sync));
     }
 
-    /// Whether the DCS has an older configuration, which this member has seen replaced by `own`. This is false once a
-    /// leader has published a later position, because the cluster then runs with the configuration in the DCS.
+    /// Whether the DCS has an older configuration, which this member has seen replaced by `own`.
+    /// This is false once a leader has published a later position, because the cluster then runs
+    /// with the configuration in the DCS.
     public boolean supersedesConfig(ClusterView view, ConfigDocument own) {
         Versioned<ConfigDocument> config = view.config();
         return config != null
@@ -146,8 +149,8 @@ public record ClusterRecord(
 
     /// Returns this record updated from a read of the DCS.
     ///
-    /// @param published whether a leader has just published this position, which proves that the DCS is current even if
-    ///     this record disagrees
+    /// @param published whether a leader has just published this position, which proves that the
+    ///   DCS is current even if this record disagrees
     public ClusterRecord updatedFrom(ClusterView view, boolean published) {
         ClusterRecord stored = of(view);
         if (!isOfSameCluster(stored)) {
@@ -202,7 +205,8 @@ public record ClusterRecord(
                 configWrites.mergedWith(other.configWrites));
     }
 
-    /// Whether the member is recorded with another host or port. A change between HTTP and HTTPS is ignored.
+    /// Whether the member is recorded with another host or port. A change between HTTP and HTTPS is
+    /// ignored.
     public boolean hasMoved(MemberName me, String apiUrl) {
         String recorded = members.getOrDefault(me, Address.UNKNOWN).apiUrl;
         return recorded != null && !withoutScheme(recorded).equals(withoutScheme(apiUrl));
@@ -212,23 +216,30 @@ public record ClusterRecord(
         return url.substring(url.indexOf(':') + 1);
     }
 
-    /// Returns this record without the members' addresses, for a member that starts on a new address. The others may
-    /// have moved too, or the data may be a copy, which must not contact the original cluster.
+    /// Returns this record without the members' addresses, for a member that starts on a new
+    /// address. The others may have moved too, or the data may be a copy, which must not contact
+    /// the original cluster.
     public ClusterRecord withoutAddresses() {
         Map<MemberName, Address> names = new TreeMap<>(members);
         names.replaceAll((_, _) -> Address.UNKNOWN);
         return new ClusterRecord(systemId, names, leader, progress, sync, syncWrites, configWrites);
     }
 
-    /// Returns this record for unauthenticated readers, without anything that is derived from the text of the
-    /// configuration.
+    /// Returns this record for unauthenticated readers, without anything that is derived from the
+    /// text of the configuration.
     public ClusterRecord withoutConfigDigests() {
         return new ClusterRecord(
-                systemId, members, leader, progress, sync, syncWrites, configWrites.withoutDigests());
+                systemId,
+                members,
+                leader,
+                progress,
+                sync,
+                syncWrites,
+                configWrites.withoutDigests());
     }
 
-    /// Returns this record for data with the given system identifier. If the record belongs to another cluster, the
-    /// result is empty.
+    /// Returns this record for data with the given system identifier. If the record belongs to
+    /// another cluster, the result is empty.
     public ClusterRecord forSystemId(SystemId data) {
         ClusterRecord kept = systemId == null || systemId.equals(data) ? this : NONE;
         return new ClusterRecord(

@@ -43,7 +43,8 @@ public final class ConfigSecrets {
     /// @param masked the text without its secrets
     public record SecretLocation(String setting, String masked) {
 
-        /// Returns the secrets in a value at this location, that is, the parts that the masks replace.
+        /// Returns the secrets in a value at this location, that is, the parts that the masks
+        /// replace.
         public List<String> secretsIn(Object value) {
             String text = value.toString();
             String[] parts = parts();
@@ -63,8 +64,8 @@ public final class ConfigSecrets {
             return List.copyOf(secrets);
         }
 
-        /// Returns the text with the masks replaced by these secrets. It stays masked if the number of secrets differs
-        /// from the number of masks.
+        /// Returns the text with the masks replaced by these secrets. It stays masked if the number
+        /// of secrets differs from the number of masks.
         public String with(List<String> secrets) {
             String[] parts = parts();
             if (secrets.size() != parts.length - 1) {
@@ -115,8 +116,8 @@ public final class ConfigSecrets {
                 && (ASSIGNED.matcher(text).find() || IN_URL.matcher(text).find());
     }
 
-    /// Returns the values that contain secrets, by location. The entries of a list that differ only in their secrets
-    /// share a location, and are returned in their order.
+    /// Returns the values that contain secrets, by location. The entries of a list that differ only
+    /// in their secrets share a location, and are returned in their order.
     public static Map<SecretLocation, List<Object>> of(ConfigDocument config) {
         Map<SecretLocation, List<Object>> found = new LinkedHashMap<>();
         var _ =
@@ -129,8 +130,8 @@ public final class ConfigSecrets {
         return found;
     }
 
-    /// Returns the locations at which `earlier` has a mask instead of its secret. If `current` has the same asterisks,
-    /// they are the real value and are not reported.
+    /// Returns the locations at which `earlier` has a mask instead of its secret. If `current` has
+    /// the same asterisks, they are the real value and are not reported.
     public static List<SecretLocation> missing(ConfigDocument earlier, ConfigDocument current) {
         Map<SecretLocation, List<Object>> present = of(current);
         return of(earlier).entrySet().stream()
@@ -140,7 +141,8 @@ public final class ConfigSecrets {
                 .toList();
     }
 
-    /// Returns the error message for an earlier configuration that cannot be restored without these secrets.
+    /// Returns the error message for an earlier configuration that cannot be restored without these
+    /// secrets.
     public static String missingSecretsMessage(Collection<SecretLocation> missing) {
         Set<String> settings = new TreeSet<>();
         missing.forEach(location -> settings.add(location.setting()));
@@ -168,7 +170,9 @@ public final class ConfigSecrets {
                 yield items;
             }
             case String text when !secret ->
-                    hasSecret(text) ? replacement.apply(new SecretLocation(path, masked(text)), text) : text;
+                    hasSecret(text)
+                            ? replacement.apply(new SecretLocation(path, masked(text)), text)
+                            : text;
             default -> secret ? replacement.apply(new SecretLocation(path, MASK), value) : value;
         };
     }

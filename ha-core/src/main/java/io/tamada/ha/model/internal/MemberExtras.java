@@ -13,12 +13,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The fields that Tamada adds to Patroni's member key, and their JSON form. Most are documented at the accessors of
-/// `MemberStatus`. A field with an invalid value is read as absent.
+/// The fields that Tamada adds to Patroni's member key, and their JSON form. Most are documented at
+/// the accessors of `MemberStatus`. A field with an invalid value is read as absent.
 ///
 /// @param obstacles the codes of its promotion obstacles, to which a later release may add
-/// @param restores whether the member is configured to restore the cluster from a backup, and the cluster does not
-///     exist yet
+/// @param restores whether the member is configured to restore the cluster from a backup, and the
+///   cluster does not exist yet
 /// @param memberTags the [MemberTags] that it has applied; null for Patroni and release 0.7.0,
 ///   which ignore them
 /// @param unknown the fields that this release does not know

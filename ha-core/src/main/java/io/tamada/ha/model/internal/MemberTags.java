@@ -13,8 +13,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The tags that the dynamic configuration sets for individual members. They override those in the member's
-/// configuration file.
+/// The tags that the dynamic configuration sets for individual members. They override those in the
+/// member's configuration file.
 ///
 /// ```yaml
 /// member_tags:
@@ -24,7 +24,8 @@ public final class MemberTags {
 
     public static final String SETTING = "member_tags";
 
-    /// The tag that `drain` sets. It is a separate tag, so that `undrain` leaves the other tags unchanged.
+    /// The tag that `drain` sets. It is a separate tag, so that `undrain` leaves the other tags
+    /// unchanged.
     public static final String DRAINED = "drained";
 
     private static final Set<String> FLAGS =
@@ -49,8 +50,8 @@ public final class MemberTags {
         return tags;
     }
 
-    /// Returns the effective tags of a member: those in its configuration file, overridden by the dynamic
-    /// configuration.
+    /// Returns the effective tags of a member: those in its configuration file, overridden by the
+    /// dynamic configuration.
     public static Tags effective(ConfigDocument config, MemberName member, Tags inFile) {
         Map<String, Object> overrides = of(config, member);
         Map<String, Object> tags = new LinkedHashMap<>(inFile.all());

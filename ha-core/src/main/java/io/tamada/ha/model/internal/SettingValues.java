@@ -32,9 +32,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Converts Java values that an application passes as settings to unmodifiable values of the types that a YAML file
-/// has. Only listed types are converted, because the `toString()` of another object, such as a secret from a vault,
-/// need not be its value.
+/// Converts Java values that an application passes as settings to unmodifiable values of the types
+/// that a YAML file has. Only listed types are converted, because the `toString()` of another
+/// object, such as a secret from a vault, need not be its value.
 public final class SettingValues {
 
     /// The keys whose values go to PostgreSQL, where a number without a unit may mean milliseconds,
@@ -133,7 +133,8 @@ public final class SettingValues {
     private Object duration(Duration duration) {
         boolean wholeSeconds = duration.toNanosPart() == 0;
         if (Collections.disjoint(path, FOR_POSTGRES)) {
-            // Fractions are kept, because half a second would be truncated to 0, which often turns a setting off.
+            // Fractions are kept, because half a second would be truncated to 0, which often turns
+            // a setting off.
             return wholeSeconds
                     ? (Object) duration.toSeconds()
                     : (Object) (duration.toSeconds() + duration.toNanosPart() / 1e9);

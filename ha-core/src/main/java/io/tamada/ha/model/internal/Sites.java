@@ -11,11 +11,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Functions on the sites of a cluster, such as data centers. Sites only rank and filter candidates; they never make a
-/// member eligible.
+/// Functions on the sites of a cluster, such as data centers. Sites only rank and filter
+/// candidates; they never make a member eligible.
 ///
-/// In a DCS field that otherwise holds a member or a slot, a site is written as `site/NAME`. No member or slot can have
-/// such a name.
+/// In a DCS field that otherwise holds a member or a slot, a site is written as `site/NAME`. No
+/// member or slot can have such a name.
 public final class Sites {
     private static final String PREFIX = "site/";
 
@@ -78,8 +78,9 @@ public final class Sites {
         return member == null ? null : member.site();
     }
 
-    /// Ranks a candidate among those with the same WAL position; the highest wins. The last leader's site is preferred.
-    /// If a switchover requests a site, that site comes first and the last leader's site comes last.
+    /// Ranks a candidate among those with the same WAL position; the highest wins. The last
+    /// leader's site is preferred. If a switchover requests a site, that site comes first and the
+    /// last leader's site comes last.
     ///
     /// @param wanted the site of a switchover; null for none
     public static int rank(ClusterView view, MemberName candidate, @Nullable String wanted) {

@@ -126,8 +126,8 @@ public final class Values {
         return word.matches("[\\w./:@=,+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
-    /// Whether a value means "not set", as in Patroni: null, blank, false, 0 or empty. Templates leave such values for
-    /// unused settings.
+    /// Whether a value means "not set", as in Patroni: null, blank, false, 0 or empty. Templates
+    /// leave such values for unused settings.
     public static boolean isUnset(@Nullable Object value) {
         return switch (value) {
             case null -> true;

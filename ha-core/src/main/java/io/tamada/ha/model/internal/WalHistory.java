@@ -135,8 +135,8 @@ public final class WalHistory {
         return Relation.UNKNOWN;
     }
 
-    /// Whether this history leaves the timeline before the position. All later promotions are checked, because switch
-    /// points can decrease: see [TimelineHistory#effective].
+    /// Whether this history leaves the timeline before the position. All later promotions are
+    /// checked, because switch points can decrease: see [TimelineHistory#effective].
     private boolean leavesBefore(int left, Lsn position) {
         return promotions.stream()
                 .anyMatch(p -> p.timeline().value() > left && position.isAfter(p.at()));

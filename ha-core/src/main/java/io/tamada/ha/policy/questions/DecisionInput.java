@@ -12,13 +12,14 @@ import io.tamada.ha.policy.StoreAnswer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The read-only input of the functions in this package: the observation, and the memory with the changes that the
-/// rules have made so far.
+/// The read-only input of the functions in this package: the observation, and the memory with the
+/// changes that the rules have made so far.
 public interface DecisionInput {
 
     Observation seen();
 
-    /// Returns the current memory. Unlike [Observation#memory], it includes the changes made during this decision.
+    /// Returns the current memory. Unlike [Observation#memory], it includes the changes made during
+    /// this decision.
     Memory memory();
 
     default MemberName me() {

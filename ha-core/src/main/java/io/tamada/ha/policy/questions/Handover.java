@@ -36,8 +36,8 @@ public final class Handover {
                         && ConnectionFailures.mayBeServing(k.seen());
     }
 
-    /// Whether the old leader has released the lease and this standby has all of its WAL, so that no other member can
-    /// have more.
+    /// Whether the old leader has released the lease and this standby has all of its WAL, so that
+    /// no other member can have more.
     public static boolean isComplete(
             DecisionInput k, ClusterView view, @Nullable FailoverRequest request, Lsn mine) {
         return k.standbyCluster()
@@ -52,9 +52,9 @@ public final class Handover {
                 && mine.isBefore(view.status().optime());
     }
 
-    /// Whether the old leader of a switchover has released the lease, and has not failed. The member key of a failed
-    /// leader expires together with its lease. If member keys do not expire, the key of a failed leader still shows it
-    /// as running.
+    /// Whether the old leader of a switchover has released the lease, and has not failed. The
+    /// member key of a failed leader expires together with its lease. If member keys do not expire,
+    /// the key of a failed leader still shows it as running.
     static boolean wasReleased(
             Observation seen, ClusterView view, @Nullable FailoverRequest request) {
         MemberStatus old =

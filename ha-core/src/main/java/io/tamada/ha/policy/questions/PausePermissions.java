@@ -28,7 +28,8 @@ public final class PausePermissions {
                     Rule.CRASH_RECOVERY_TOO_SLOW,
                     Rule.COPY_STALLED);
 
-    /// The rules that are also permitted while the server is down only for work that the agent has begun.
+    /// The rules that are also permitted while the server is down only for work that the agent has
+    /// begun.
     private static final Set<Rule> UNTIL_STARTED =
             EnumSet.of(
                     Rule.RECOVER_IN_SINGLE_USER_MODE,

@@ -9,7 +9,8 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.port.ArchiveNeed;
 
-/// Determines which WAL the winner of an election may still need from the archive before its promotion.
+/// Determines which WAL the winner of an election may still need from the archive before its
+/// promotion.
 public final class PromotionWal {
 
     private PromotionWal() {}

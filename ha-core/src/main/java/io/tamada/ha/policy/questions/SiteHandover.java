@@ -8,9 +8,10 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Observation;
 import org.jspecify.annotations.Nullable;
 
-/// Prevents data loss when a running cluster is demoted to a standby cluster. Before it stops, the primary writes its
-/// name to [StandbyCluster#HANDOVER_FROM]. It removes the name when the other site has all its WAL. Until then no
-/// member is rewound, and only an operator can give up that WAL.
+/// Prevents data loss when a running cluster is demoted to a standby cluster. Before it stops, the
+/// primary writes its name to [StandbyCluster#HANDOVER_FROM]. It removes the name when the other
+/// site has all its WAL. Until then no member is rewound, and only an operator can give up that
+/// WAL.
 public final class SiteHandover {
 
     private SiteHandover() {}

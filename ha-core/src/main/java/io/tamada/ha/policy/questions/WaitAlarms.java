@@ -23,15 +23,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Raises an alarm for any wait that lasts too long. Every decision to do nothing is treated as a wait unless its rule
-/// is listed here as a steady state, so new rules are covered automatically.
+/// Raises an alarm for any wait that lasts too long. Every decision to do nothing is treated as a
+/// wait unless its rule is listed here as a steady state, so new rules are covered automatically.
 public final class WaitAlarms {
 
     private static final Duration ALARM_MIN = Duration.ofSeconds(15);
     private static final Duration ALARM_MAX = Duration.ofMinutes(1);
 
-    /// The longest time without progress before an alarm. A copy or a script may be idle locally while it waits for
-    /// another host.
+    /// The longest time without progress before an alarm. A copy or a script may be idle locally
+    /// while it waits for another host.
     private static final Duration IDLE_MAX = Duration.ofMinutes(5);
 
     private static final Set<Rule> STEADY =
@@ -52,8 +52,8 @@ public final class WaitAlarms {
 
     private WaitAlarms() {}
 
-    /// Returns how long a wait may last without an alarm: one ttl, within which a normal failover completes, but
-    /// between 15 seconds and one minute.
+    /// Returns how long a wait may last without an alarm: one ttl, within which a normal failover
+    /// completes, but between 15 seconds and one minute.
     public static Duration alarmAfter(Observation seen) {
         return clamp(seen.settings().timings().ttl(), ALARM_MAX);
     }
@@ -163,7 +163,8 @@ public final class WaitAlarms {
                 "start a member that can be promoted; only if none can return, choose another and give up the commits that it lacks with: tamadactl failover");
     }
 
-    private static @Nullable Finding ofStalledWork(Observation seen, ServerHealth.Progress progress) {
+    private static @Nullable Finding ofStalledWork(
+            Observation seen, ServerHealth.Progress progress) {
         Duration start = seen.settings().primaryStartTimeout();
         boolean leads = seen.lease() != null;
         Duration idle = start.isZero() ? IDLE_MAX : clamp(start, IDLE_MAX);
@@ -174,7 +175,8 @@ public final class WaitAlarms {
                             : seen.postgres() instanceof LocalPostgres.Stopping
                                     ? "the shutdown"
                                     : "recovery";
-            // A stall does not prove that the data is damaged, so starting over is advised only for a copy, which has
+            // A stall does not prove that the data is damaged, so starting over is advised only for
+            // a copy, which has
             // no data to lose.
             boolean copies =
                     seen.isTaskRunning(PostgresTask.Clone.class)

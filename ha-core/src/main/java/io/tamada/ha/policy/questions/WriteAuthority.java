@@ -15,8 +15,8 @@ public record WriteAuthority(Basis basis, long untilNanos) {
 
     public enum Basis {
         NONE,
-        /// A lease that was not won in an election. A running primary continues, but a stopped one is not started until
-        /// the other members have been queried.
+        /// A lease that was not won in an election. A running primary continues, but a stopped one
+        /// is not started until the other members have been queried.
         UNVERIFIED_LEASE,
         LEASE,
         /// Failsafe consent that outlasts the lease.

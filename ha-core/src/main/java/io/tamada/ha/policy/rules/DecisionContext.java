@@ -100,7 +100,8 @@ public final class DecisionContext implements DecisionInput {
         warnings.add(sentence);
     }
 
-    /// Records an alarm as a reason. It is not logged again, because alarms are logged when they change.
+    /// Records an alarm as a reason. It is not logged again, because alarms are logged when they
+    /// change.
     public void alarm(Finding problem) {
         String sentence = "ALARM: " + problem.message();
         because(sentence);
@@ -172,8 +173,8 @@ public final class DecisionContext implements DecisionInput {
         return withMessage(new Decision.Coordinate(rule, step), details);
     }
 
-    /// Releases the lease. This also ends the grace period during which the primary could keep running without its
-    /// leader key.
+    /// Releases the lease. This also ends the grace period during which the primary could keep
+    /// running without its leader key.
     public Decision release(Rule rule, @Nullable Lsn lastPosition, Object... details) {
         memory.lease = memory.lease.afterRelease();
         return coordinate(rule, new CoordinationStep.Release(lastPosition), details);

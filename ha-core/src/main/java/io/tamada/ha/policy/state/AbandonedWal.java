@@ -9,7 +9,8 @@ import io.tamada.ha.policy.Observed;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// WAL that was lost in a failover although a running member had it, and that exceeded `maximum_lag_on_failover`.
+/// WAL that was lost in a failover although a running member had it, and that exceeded
+/// `maximum_lag_on_failover`.
 ///
 /// @param holder the member that had the WAL, but did not become ready in time
 /// @param from the end of the winner's WAL
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param atNanos when the winner requested the lease
 public record AbandonedWal(MemberName holder, Lsn from, Lsn to, long atNanos) {
 
-    /// The minimum time that an election waits for a member with that much more WAL. A short ttl is meant to detect a
-    /// lost host quickly, and does not make such a loss acceptable sooner.
+    /// The minimum time that an election waits for a member with that much more WAL. A short ttl is
+    /// meant to detect a lost host quickly, and does not make such a loss acceptable sooner.
     public static final Duration WAIT_MIN = Duration.ofSeconds(30);
 
     /// How long the alarm is raised. The loss cannot be repaired, so the alarm ends by itself.

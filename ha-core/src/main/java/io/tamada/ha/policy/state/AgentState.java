@@ -32,9 +32,9 @@ public record AgentState(
         return new AgentState(first, seen.paused(), configured, startedWithoutStore, dcs);
     }
 
-    /// Notes an outage of the DCS, which a write without a response shows as well as a failed read. A cycle that runs
-    /// for so long that its view expires is treated as an outage too: the other members have waited for the same peers,
-    /// and their member keys have expired meanwhile.
+    /// Notes an outage of the DCS, which a write without a response shows as well as a failed read.
+    /// A cycle that runs for so long that its view expires is treated as an outage too: the other
+    /// members have waited for the same peers, and their member keys have expired meanwhile.
     public AgentState update(Observed seen) {
         return seen.view() == null
                         || seen.evidence().outcomes().values().stream()
@@ -62,9 +62,9 @@ public record AgentState(
         return seen.hasLasted(firstTurnNanos, seen.ttl());
     }
 
-    /// Whether a member key may be missing only because of a recent outage of the DCS. After an outage, each member
-    /// gets one ttl to write its key again, plus the timeout of its requests to the peers that failed during the
-    /// outage.
+    /// Whether a member key may be missing only because of a recent outage of the DCS. After an
+    /// outage, each member gets one ttl to write its key again, plus the timeout of its requests to
+    /// the peers that failed during the outage.
     public boolean mayMemberKeysReturn(Observed seen) {
         Duration peers = LeaseMargins.peerTimeout(seen.settings().timings());
         return !seen.hasLasted(dcsSinceNanos, seen.ttl().plus(peers));

@@ -35,10 +35,12 @@ public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim, Founder
     /// @param sinceNanos since when no member has appeared to be bootstrapping
     public record IdleClaim(Revision claim, long sinceNanos) {}
 
-    /// What the other members have published about their bootstrap while the cluster does not exist yet.
+    /// What the other members have published about their bootstrap while the cluster does not exist
+    /// yet.
     ///
-    /// @param restoring the members whose last member key said that they will restore the cluster from a backup. A
-    ///     member whose restore has failed exits, and has no key until it is restarted
+    /// @param restoring the members whose last member key said that they will restore the cluster
+    ///   from a backup. A member whose restore has failed exits, and has no key until it is
+    ///   restarted
     /// @param complete whether the keys of all partners in an embedded DCS have been seen
     public record Founders(Set<MemberName> restoring, boolean complete) {
         public static final Founders UNKNOWN = new Founders(Set.of(), false);
@@ -91,7 +93,8 @@ public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim, Founder
                 : this;
     }
 
-    /// Whether this member must publish in its member key that it will restore the cluster from a backup.
+    /// Whether this member must publish in its member key that it will restore the cluster from a
+    /// backup.
     public static boolean publishesRestore(Observed seen) {
         return seen.facts().restores() && !clusterExists(seen.viewOrEmpty());
     }
@@ -100,7 +103,8 @@ public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim, Founder
         return !view.isLeaderless() || view.systemId() != null;
     }
 
-    /// Records the revision of an initialize key whose bootstrap appears abandoned; null if there is none.
+    /// Records the revision of an initialize key whose bootstrap appears abandoned; null if there
+    /// is none.
     public BootstrapState idle(Observed seen, @Nullable Revision claim) {
         return idleClaim != null && idleClaim.claim.equals(claim)
                 ? this

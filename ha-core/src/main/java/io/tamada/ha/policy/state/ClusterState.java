@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// What this agent remembers about the cluster, in addition to the current state of the DCS.
 ///
 /// @param lastHealthy the last view that had a leader; its members are queried in a race
-/// @param record the cluster state that this member has read from its own DCS, including in earlier runs of the agent.
-///     Other members are sent only this record.
-/// @param learned `record` merged with the records of other members, including in earlier runs of the agent; null if
-///     they have added nothing
+/// @param record the cluster state that this member has read from its own DCS, including in earlier
+///   runs of the agent. Other members are sent only this record.
+/// @param learned `record` merged with the records of other members, including in earlier runs of
+///   the agent; null if they have added nothing
 /// @param heartbeat the last lease renewal of another leader; null if it publishes none
 /// @param leaderProbe the last request to a leader whose lease was about to expire
-/// @param leaderSeenNanos when a leader was last known to be alive; the existence of the leader key does not prove that
+/// @param leaderSeenNanos when a leader was last known to be alive; the existence of the leader key
+///   does not prove that
 /// @param askedNanos when the other members were last asked for their records
 public record ClusterState(
         @Nullable ClusterView lastHealthy,
@@ -61,7 +62,9 @@ public record ClusterState(
                                 && view.status().optime().isAfter(lastHealthy.status().optime()));
         ClusterRecord own = applicablePart(record, seen, view).updatedFrom(view, published);
         ClusterRecord known =
-                learned == null ? own : applicablePart(learned, seen, view).updatedFrom(view, published);
+                learned == null
+                        ? own
+                        : applicablePart(learned, seen, view).updatedFrom(view, published);
         Long asked = askedNanos;
         if (seen.outcome(Rule.ASK_RECORDS) instanceof Outcome.OfRecords answers) {
             asked = seen.now();
@@ -84,11 +87,12 @@ public record ClusterState(
                 asked);
     }
 
-    /// Returns the part of a cluster record that still applies. If `/initialize` is missing, a bootstrap or a manually
-    /// promoted server starts a new cluster, and the record is dropped. The new cluster may have the same system
-    /// identifier in both cases.
+    /// Returns the part of a cluster record that still applies. If `/initialize` is missing, a
+    /// bootstrap or a manually promoted server starts a new cluster, and the record is dropped. The
+    /// new cluster may have the same system identifier in both cases.
     private ClusterRecord applicablePart(ClusterRecord whole, Observed seen, ClusterView view) {
-        // Only this member's own record shows that its address has changed, because other members may still know an
+        // Only this member's own record shows that its address has changed, because other members
+        // may still know an
         // earlier address.
         ClusterRecord here =
                 record.hasMoved(seen.name(), seen.me().apiUrl()) ? whole.withoutAddresses() : whole;
@@ -130,9 +134,9 @@ public record ClusterState(
                 lastHealthy, record, learned, heartbeat, leaderProbe, seen.now(), askedNanos);
     }
 
-    /// Whether a request to this peer timed out just before its leader key expired, so that the election need not query
-    /// it again. A peer that responded, even without a WAL position, is queried again: it may be a standby by now, and
-    /// the request is quick.
+    /// Whether a request to this peer timed out just before its leader key expired, so that the
+    /// election need not query it again. A peer that responded, even without a WAL position, is
+    /// queried again: it may be a standby by now, and the request is quick.
     public boolean timedOutBeforeLeaseExpiry(Observed seen, MemberName peer) {
         LeaderProbe probe = leaderProbe;
         Heartbeat last = heartbeat;
@@ -147,15 +151,16 @@ public record ClusterState(
                 && probe.endedNanos() - last.firstSeenNanos() > 0;
     }
 
-    /// Whether the former leader published more than `maximum_lag_on_failover` beyond the local position. It would then
-    /// take precedence in the election, so it is worth another request.
+    /// Whether the former leader published more than `maximum_lag_on_failover` beyond the local
+    /// position. It would then take precedence in the election, so it is worth another request.
     private static boolean isFarAhead(Observed seen) {
         return seen.postgres() instanceof LocalPostgres.Standby standby
                 && seen.viewOrEmpty().status().optime().minus(standby.position())
                         > seen.settings().maximumLagOnFailover();
     }
 
-    /// Whether this peer was recently found unreachable while it was the leader, and has no member key.
+    /// Whether this peer was recently found unreachable while it was the leader, and has no member
+    /// key.
     public boolean wasUnreachableLeader(Observed seen, MemberName peer) {
         LeaderProbe probe = leaderProbe;
         return probe != null

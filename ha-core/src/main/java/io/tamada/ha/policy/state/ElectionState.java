@@ -11,14 +11,16 @@ import org.jspecify.annotations.Nullable;
 /// This member's part in a leader race.
 ///
 /// @param sinceNanos when the current race began; null while there is a leader
-/// @param generation identifies the ended lease for which this member has stopped its WAL receiver, so that its WAL
-///     position is final; null if the position is not final
-/// @param wonRequest the switchover or failover request under which this member requested the lease, until that request
-///     is cleared
+/// @param generation identifies the ended lease for which this member has stopped its WAL receiver,
+///   so that its WAL position is final; null if the position is not final
+/// @param wonRequest the switchover or failover request under which this member requested the
+///   lease, until that request is cleared
 /// @param wonAfter what the DCS showed when the race was decided, until the lease is verified
-/// @param noRaceUntilNanos until when this member skips the leader race after a failed promotion; 0 if it does not
+/// @param noRaceUntilNanos until when this member skips the leader race after a failed promotion; 0
+///   if it does not
 /// @param gaveWayNanos when this member last gave up a stalled promotion
-/// @param abandoned the WAL of another member that this member gave up when it last requested the lease; null for none
+/// @param abandoned the WAL of another member that this member gave up when it last requested the
+///   lease; null for none
 public record ElectionState(
         @Nullable Long sinceNanos,
         @Nullable String generation,

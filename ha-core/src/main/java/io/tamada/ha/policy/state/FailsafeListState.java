@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// reachable and the lease is not held.
 ///
 /// @param listIsOurs whether this leader wrote the list under its lease
-/// @param listInDoubt the union of the lists that were sent since the last confirmed write; null if there are none
-/// @param listWhenAsked the revision of the list when this member requested a new lease, until that lease is verified
+/// @param listInDoubt the union of the lists that were sent since the last confirmed write; null if
+///   there are none
+/// @param listWhenAsked the revision of the list when this member requested a new lease, until that
+///   lease is verified
 public record FailsafeListState(
         boolean listIsOurs, @Nullable FailsafeList listInDoubt, @Nullable Revision listWhenAsked) {
 
@@ -21,12 +23,14 @@ public record FailsafeListState(
         if (seen.lease() == null) {
             return NONE;
         }
-        return seen.wasApplied(Rule.PUBLISH_FAILSAFE) ? new FailsafeListState(true, null, null) : this;
+        return seen.wasApplied(Rule.PUBLISH_FAILSAFE)
+                ? new FailsafeListState(true, null, null)
+                : this;
     }
 
-    /// Records a list before it is written, because it may take effect from the moment it is sent. It cannot be
-    /// recorded when the result arrives: after a timeout there is no DCS state from which the list could be computed
-    /// again.
+    /// Records a list before it is written, because it may take effect from the moment it is sent.
+    /// It cannot be recorded when the result arrives: after a timeout there is no DCS state from
+    /// which the list could be computed again.
     public FailsafeListState withSentList(FailsafeList list) {
         FailsafeList doubt = listInDoubt == null ? list : listInDoubt.or(list);
         return new FailsafeListState(listIsOurs, doubt, listWhenAsked);

@@ -32,8 +32,8 @@ public record Heartbeat(
         return firstSeenNanos + ttl.toNanos() / 4;
     }
 
-    /// Records that the leader key exists. If it is not the key that was seen before, the holder has a new lease, which
-    /// its member key may not show yet.
+    /// Records that the leader key exists. If it is not the key that was seen before, the holder
+    /// has a new lease, which its member key may not show yet.
     public Heartbeat held(String bySession, long now) {
         boolean reacquired =
                 vanishedNanos != null || (session != null && !session.equals(bySession));
@@ -48,8 +48,8 @@ public record Heartbeat(
                 : new Heartbeat(holder, session, renewal, ttl, firstSeenNanos, lastSeenNanos, now);
     }
 
-    /// Whether the leader publishes its lease renewals. This is needed only if the DCS expires the lease. If each
-    /// member measures the ttl itself, no lease can end early.
+    /// Whether the leader publishes its lease renewals. This is needed only if the DCS expires the
+    /// lease. If each member measures the ttl itself, no lease can end early.
     public static boolean isPublished(Observed seen) {
         return seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE;
     }

@@ -13,8 +13,9 @@ import java.time.Duration;
 /// @param unreachable whether no WAL position was reported
 public record LeaderProbe(MemberName leader, long sentNanos, long endedNanos, boolean unreachable) {
 
-    /// How long a probe that timed out is used instead of a new request. The leader is probed again after that, because
-    /// a DCS that elects a new leader among its own nodes extends every lease to its full ttl.
+    /// How long a probe that timed out is used instead of a new request. The leader is probed again
+    /// after that, because a DCS that elects a new leader among its own nodes extends every lease
+    /// to its full ttl.
     public static final Duration VALID = Duration.ofSeconds(10);
 
     public boolean timedOut(Observed seen) {

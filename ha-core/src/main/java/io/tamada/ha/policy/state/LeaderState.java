@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// What this member has done under its lease. It is dropped with the lease.
 ///
 /// @param failedPromotions the number of consecutive failed promotions
-/// @param syncBeforeClaim the `/sync` key that this member replaced before its promotion; it is kept until the server
-///     accepts writes
+/// @param syncBeforeClaim the `/sync` key that this member replaced before its promotion; it is
+///   kept until the server accepts writes
 /// @param isStandbyLeader whether the server was configured as the standby leader
 /// @param slotsSeen when each member was last seen, by slot name
 /// @param unusedNumber the timeline reservation that may still be withdrawn; null if there is none
@@ -50,13 +50,15 @@ public record LeaderState(
         }
         int failed = failedPromotions + (result instanceof TaskResult.Failed ? 1 : 0);
         SyncState before = result.succeeded() ? null : syncBeforeClaim;
-        // After any result other than a refusal, the server may have received the promotion request.
+        // After any result other than a refusal, the server may have received the promotion
+        // request.
         boolean refused = result instanceof TaskResult.Failed(_, boolean retry) && !retry;
         return new LeaderState(
                 failed, before, isStandbyLeader, slotsSeen, refused ? unusedNumber : null);
     }
 
-    /// @param before the `/sync` key to restore if the promotion is cancelled; null if it must no longer be restored
+    /// @param before the `/sync` key to restore if the promotion is cancelled; null if it must no
+    ///   longer be restored
     public LeaderState withSyncKeyToRestore(@Nullable SyncState before) {
         return new LeaderState(failedPromotions, before, isStandbyLeader, slotsSeen, unusedNumber);
     }
@@ -70,7 +72,8 @@ public record LeaderState(
         return new LeaderState(failedPromotions, syncBeforeClaim, done, slotsSeen, unusedNumber);
     }
 
-    /// Ends the retention of an absent member's slot. This takes effect when `/status` is next published.
+    /// Ends the retention of an absent member's slot. This takes effect when `/status` is next
+    /// published.
     public LeaderState withSlotExpired(Observed seen, String slot) {
         Map<String, Long> slots = new HashMap<>(slotsSeen);
         slots.put(slot, seen.now() - seen.settings().memberSlotsTtl().toNanos() - 1);

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param trustedNanos when this member last won or held a lease that needs no verification; null
 ///   if another member has led since
-/// @param doubtedNanos since when this member has held a leader key that it did not win in an election; null once that
-///     lease is verified
+/// @param doubtedNanos since when this member has held a leader key that it did not win in an
+///   election; null once that lease is verified
 /// @param consentUntilNanos when failsafe consent for this member expires; 0 for none
 /// @param askedNanos when consent or votes were last requested; their validity starts then
-/// @param graceUntilNanos until when all other members wait if the leader key disappears early; 0 if they would not
-///     wait
+/// @param graceUntilNanos until when all other members wait if the leader key disappears early; 0
+///   if they would not wait
 public record LeaseState(
         @Nullable Long trustedNanos,
         @Nullable Long doubtedNanos,
@@ -32,9 +32,10 @@ public record LeaseState(
         return doubtedNanos != null;
     }
 
-    /// Ends failsafe consent when the DCS shows another leader, refuses the lease or grants a lease that lasts longer
-    /// than the consent. Consent remains valid after the lease under which it was requested. It also remains valid if
-    /// the DCS is reachable again but has granted no new lease, because the DCS may fail again first.
+    /// Ends failsafe consent when the DCS shows another leader, refuses the lease or grants a lease
+    /// that lasts longer than the consent. Consent remains valid after the lease under which it was
+    /// requested. It also remains valid if the DCS is reachable again but has granted no new lease,
+    /// because the DCS may fail again first.
     public LeaseState beginCycle(Observed seen) {
         if (!seen.isWritable()) {
             return afterPrimaryStopped();
@@ -55,7 +56,9 @@ public record LeaseState(
         }
         boolean stillLeads =
                 seen.postgres() instanceof LocalPostgres.Primary && trustedNanos != null;
-        return !needsVerification() && (seen.lease() != null || stillLeads) ? next.markVerified(seen) : next;
+        return !needsVerification() && (seen.lease() != null || stillLeads)
+                ? next.markVerified(seen)
+                : next;
     }
 
     /// Returns until when this primary may keep running if its key disappears; 0 for never.
@@ -84,9 +87,10 @@ public record LeaseState(
                 .allMatch(member -> member != null && member.waitsForLease());
     }
 
-    /// Records that this member is about to acquire the leader key without an election. The lease must be verified
-    /// unless the server has accepted writes without interruption. Otherwise the key may come from a request that timed
-    /// out, and that the DCS applied after another member had been the leader.
+    /// Records that this member is about to acquire the leader key without an election. The lease
+    /// must be verified unless the server has accepted writes without interruption. Otherwise the
+    /// key may come from a request that timed out, and that the DCS applied after another member
+    /// had been the leader.
     public LeaseState beforeAcquireWithoutElection(Observed seen) {
         return !seen.postgres().mayAcceptWrites()
                         || trustedNanos == null
@@ -106,15 +110,17 @@ public record LeaseState(
     }
 
     public LeaseState withConsentGranted(Observed seen, Duration duration) {
-        return withExpiryTimes(askedNanos + duration.minus(seen.watchdogMargin()).toNanos(), graceUntilNanos);
+        return withExpiryTimes(
+                askedNanos + duration.minus(seen.watchdogMargin()).toNanos(), graceUntilNanos);
     }
 
     public LeaseState afterRelease() {
         return withExpiryTimes(consentUntilNanos, 0);
     }
 
-    /// Clears failsafe consent and the grace period, because the primary to which they applied is no longer running.
-    /// Their expiry times would otherwise keep shortening the timeouts of this member's requests.
+    /// Clears failsafe consent and the grace period, because the primary to which they applied is
+    /// no longer running. Their expiry times would otherwise keep shortening the timeouts of this
+    /// member's requests.
     public LeaseState afterPrimaryStopped() {
         return withExpiryTimes(0, 0);
     }

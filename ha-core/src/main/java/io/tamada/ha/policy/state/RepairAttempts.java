@@ -6,9 +6,9 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The consecutive failures of one rewind or reinitialization. Each failure lengthens the delay before the next
-/// attempt, because an attempt examines the source and may stop the server. An attempt with another source, or on an
-/// operator's request, is not delayed.
+/// The consecutive failures of one rewind or reinitialization. Each failure lengthens the delay
+/// before the next attempt, because an attempt examines the source and may stop the server. An
+/// attempt with another source, or on an operator's request, is not delayed.
 ///
 /// @param problem why the last one failed
 /// @param lastNanos when it ended

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of the operator requests that are not complete yet.
 ///
-/// @param syncDutyReleasedAtNanos when this standby asked to be removed from the synchronous standbys before a stop;
-///     null if it has not
+/// @param syncDutyReleasedAtNanos when this standby asked to be removed from the synchronous
+///   standbys before a stop; null if it has not
 /// @param abandonedStop why the stop for a switchover was aborted, until that request is cleared
 /// @param pending the switchover or failover request in the DCS
 /// @param restartTurn this member's claim to a restart that no operator has requested
@@ -30,8 +30,10 @@ public record RequestState(
     /// A switchover or failover request, and how far the leader has prepared it.
     ///
     /// @param sinceNanos when this member first saw the request
-    /// @param mark the position that the standbys must replay, while the leader waits for them; otherwise null
-    /// @param joining the candidate, once the leader has begun to make it a synchronous standby; otherwise null
+    /// @param mark the position that the standbys must replay, while the leader waits for them;
+    ///   otherwise null
+    /// @param joining the candidate, once the leader has begun to make it a synchronous standby;
+    ///   otherwise null
     public record Pending(
             Revision request, long sinceNanos, @Nullable Mark mark, @Nullable Joining joining) {
 
@@ -46,8 +48,8 @@ public record RequestState(
 
     /// The candidate of a switchover that is to become a synchronous standby.
     ///
-    /// @param position the primary's WAL position when the candidate was chosen. Commits do not wait for the candidate
-    ///     until it has reached this position.
+    /// @param position the primary's WAL position when the candidate was chosen. Commits do not
+    ///   wait for the candidate until it has reached this position.
     public record Joining(MemberName name, Lsn position) {}
 
     /// The end of the leader's WAL, and the time at which it was read.
@@ -58,7 +60,8 @@ public record RequestState(
         Revision request = view.failover() == null ? null : view.failover().revision();
         return pending != null && pending.request.equals(request)
                 ? next
-                : next.withPending(request == null ? null : new Pending(request, seen.now(), null, null));
+                : next.withPending(
+                        request == null ? null : new Pending(request, seen.now(), null, null));
     }
 
     public RequestState withPending(@Nullable Pending pending) {

@@ -33,13 +33,15 @@ public sealed interface RewindState {
         return this instanceof Check || this instanceof Needed;
     }
 
-    /// Whether the data still needs a comparison or a repair, which includes the case of a failed rewind.
+    /// Whether the data still needs a comparison or a repair, which includes the case of a failed
+    /// rewind.
     default boolean isUnresolved() {
         return isPending() || this instanceof Failed;
     }
 
-    /// Whether the data has diverged and cannot be rewound, for example because it has the cluster's timeline number
-    /// from another promotion. A comparison of timeline numbers and positions cannot detect that case.
+    /// Whether the data has diverged and cannot be rewound, for example because it has the
+    /// cluster's timeline number from another promotion. A comparison of timeline numbers and
+    /// positions cannot detect that case.
     default boolean isUnrewindable() {
         return this instanceof Needed(_, boolean rewindable) && !rewindable;
     }
@@ -55,25 +57,29 @@ public sealed interface RewindState {
         return this instanceof Rewound || this instanceof Failed;
     }
 
-    /// Returns the state that requires a comparison, for data that may have WAL that the next leader lacks.
+    /// Returns the state that requires a comparison, for data that may have WAL that the next
+    /// leader lacks.
     default RewindState requireComparison() {
         return new Check();
     }
 
-    /// Returns the state that requires no comparison, for data that is new or belongs to the next leader.
+    /// Returns the state that requires no comparison, for data that is new or belongs to the next
+    /// leader.
     default RewindState clearSuspicion() {
         return new Unsuspected();
     }
 
-    /// Resets the state when a rewound standby streams, and at the end of maintenance mode, during which the operator
-    /// may have replaced the data.
+    /// Resets the state when a rewound standby streams, and at the end of maintenance mode, during
+    /// which the operator may have replaced the data.
     default RewindState beginCycle(Observed seen, boolean wasPaused) {
         boolean streams = seen.postgres() instanceof LocalPostgres.Standby s && s.isStreaming();
-        return (streams && wasExecuted()) || (wasPaused && !seen.paused()) ? clearSuspicion() : this;
+        return (streams && wasExecuted()) || (wasPaused && !seen.paused())
+                ? clearSuspicion()
+                : this;
     }
 
-    /// Requires a new comparison of diverged data when the cluster's timeline changes, because the new primary may
-    /// continue the history that the previous one had abandoned.
+    /// Requires a new comparison of diverged data when the cluster's timeline changes, because the
+    /// new primary may continue the history that the previous one had abandoned.
     default RewindState update(ClusterView view, @Nullable ClusterView before) {
         return divergence() != null
                         && !isUnrewindable()
@@ -85,7 +91,8 @@ public sealed interface RewindState {
     }
 
     default RewindState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
-        // The data is compared again after a start, because a running standby reports the end of its WAL more exactly
+        // The data is compared again after a start, because a running standby reports the end of
+        // its WAL more exactly
         // than its files do.
         boolean started =
                 task instanceof PostgresTask.StartStandby
@@ -109,8 +116,8 @@ public sealed interface RewindState {
                 : this;
     }
 
-    /// Whether a reinitialization failed before it removed the old data, so that what is known about that data still
-    /// applies.
+    /// Whether a reinitialization failed before it removed the old data, so that what is known
+    /// about that data still applies.
     static boolean keptData(Observed seen, TaskResult copy) {
         return !copy.succeeded() && !(seen.postgres() instanceof LocalPostgres.NoData);
     }

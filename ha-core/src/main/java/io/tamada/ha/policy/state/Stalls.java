@@ -11,19 +11,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Finds the synchronous standbys that keep commits waiting although another standby has already received the WAL of
-/// those commits.
+/// Finds the synchronous standbys that keep commits waiting although another standby has already
+/// received the WAL of those commits.
 ///
-/// Any progress of a standby restarts its `synchronous_standby_timeout`, and the other standby must have reached the
-/// primary's position. A standby that is only slow, or no slower than the others, is therefore not replaced.
+/// Any progress of a standby restarts its `synchronous_standby_timeout`, and the other standby must
+/// have reached the primary's position. A standby that is only slow, or no slower than the others,
+/// is therefore not replaced.
 ///
 /// @param waits the synchronous standbys whose timeout is running
-/// @param replaced the standbys that have stalled and are now chosen last; `sinceNanos` is when each was last seen
-///     behind
+/// @param replaced the standbys that have stalled and are now chosen last; `sinceNanos` is when
+///   each was last seen behind
 public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replaced) {
     static final Stalls NONE = new Stalls(Map.of(), Map.of());
 
-    /// How long a replaced standby must stay caught up before its priority or site can make it synchronous again.
+    /// How long a replaced standby must stay caught up before its priority or site can make it
+    /// synchronous again.
     private static final Duration HOLD_DOWN = Duration.ofSeconds(30);
 
     /// A standby whose acknowledged position has stopped moving.
@@ -35,8 +37,8 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
     /// @param givenUp the standbys whose timeout has expired, and that are replaced by another
     public record Update(Stalls next, List<MemberName> givenUp) {}
 
-    /// Whether a standby has not stalled, has caught up after a stall, or is still stalled. Synchronous standbys are
-    /// chosen in this order.
+    /// Whether a standby has not stalled, has caught up after a stall, or is still stalled.
+    /// Synchronous standbys are chosen in this order.
     public enum Standing {
         SOUND,
         RECOVERING,
@@ -50,8 +52,8 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
                 : row.position().isBefore(stall.needed) ? Standing.STALLED : Standing.RECOVERING;
     }
 
-    /// Sorts the replaced standbys last. A replaced standby that has caught up keeps its place if none of the healthy
-    /// standbys may be promoted.
+    /// Sorts the replaced standbys last. A replaced standby that has caught up keeps its place if
+    /// none of the healthy standbys may be promoted.
     public List<StandbyRow> ordered(List<StandbyRow> rows) {
         boolean holdDown =
                 rows.stream().anyMatch(row -> standing(row) == Standing.SOUND && row.mayLead());
@@ -75,7 +77,8 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
         List<MemberName> givenUp = new ArrayList<>();
         Map<MemberName, Stall> waiting = new HashMap<>();
         Map<MemberName, Stall> stillReplaced = new HashMap<>(replaced);
-        stillReplaced.values()
+        stillReplaced
+                .values()
                 .removeIf(stall ->
                         seen.hasElapsed(stall.sinceNanos, HOLD_DOWN)
                                 || primary.isBefore(stall.needed));
@@ -102,7 +105,8 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
                 continue;
             }
             Stall before = waits.get(row.name());
-            // A probe reads the primary's position before those of the standbys, so that position may not include the
+            // A probe reads the primary's position before those of the standbys, so that position
+            // may not include the
             // waiting commit.
             Stall stall =
                     before != null

@@ -7,13 +7,14 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import org.jspecify.annotations.Nullable;
 
-/// What a standby remembers about the WAL that it receives, and about its slot copies, rewinds and reinitializations.
+/// What a standby remembers about the WAL that it receives, and about its slot copies, rewinds and
+/// reinitializations.
 ///
 /// @param wal null while the server does not respond
 /// @param slotCopy the last attempt to copy logical slots
 /// @param clonedForWalNanos when the member was last reinitialized because of missing WAL
-/// @param catchUpTo the position that data restored from a copy must reach before it may be promoted; null if there is
-///     none
+/// @param catchUpTo the position that data restored from a copy must reach before it may be
+///   promoted; null if there is none
 /// @param failedRepair null unless the last rewind or reinitialization has failed
 public record StandbyState(
         StreamMemory stream,

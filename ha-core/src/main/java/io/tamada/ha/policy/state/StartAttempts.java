@@ -8,8 +8,8 @@ import io.tamada.ha.policy.Observed;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The consecutive starts after which the server did not stay up. A successful start is counted too, because the server
-/// may crash right after it.
+/// The consecutive starts after which the server did not stay up. A successful start is counted
+/// too, because the server may crash right after it.
 ///
 /// @param lastNanos when the last one ended
 /// @param configuration the revision of the dynamic configuration at that time; null if unknown
@@ -38,8 +38,8 @@ public record StartAttempts(int count, long lastNanos, @Nullable Revision config
                         && seen.now() - lastNanos >= STAYED_UP.toNanos());
     }
 
-    /// Returns the alarm for a server that keeps crashing after its start; null if there is none. A start that fails
-    /// has a separate alarm, which includes the server's error.
+    /// Returns the alarm for a server that keeps crashing after its start; null if there is none. A
+    /// start that fails has a separate alarm, which includes the server's error.
     public static @Nullable Finding problem(Observed seen, @Nullable StartAttempts attempts) {
         return attempts != null
                         && attempts.count >= WITHOUT_DELAY

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// @param failedNanos when a start last failed
 /// @param crashRecoveryTried whether single-user recovery was tried or is to be skipped
 /// @param timeout the timeout of a requested start; null for `primary_start_timeout`
-/// @param owed whether the agent must start the server even in maintenance mode, because it is down only for work that
-///     the agent has begun
-/// @param attempts the starts after which the server did not stay up; null if there are none. They are kept until it
-///     has stayed up
+/// @param owed whether the agent must start the server even in maintenance mode, because it is down
+///   only for work that the agent has begun
+/// @param attempts the starts after which the server did not stay up; null if there are none. They
+///   are kept until it has stayed up
 public record StartState(
         boolean recovering,
         @Nullable Long failedNanos,

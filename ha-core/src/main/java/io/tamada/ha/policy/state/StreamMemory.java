@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param repairedNanos when WAL stopped arriving, or when a repair was last attempted
 /// @param bypassUntilNanos if set, the standby streams from the leader instead of its
 ///   `replicatefrom` member, at least until this time
-/// @param respite non-null while a new stream has delivered no WAL and is still too young to be considered working
+/// @param respite non-null while a new stream has delivered no WAL and is still too young to be
+///   considered working
 public record StreamMemory(
         Lsn position,
         @Nullable Long starvedSinceNanos,
@@ -30,19 +31,20 @@ public record StreamMemory(
 
     public static final StreamMemory NONE = new StreamMemory(Lsn.ZERO, null, 0, null, null);
 
-    /// How long a stream without new WAL must last to be considered working. A diverged standby is `streaming` during
-    /// each connection attempt, while it receives its last WAL segment again. That takes 13 s for 16 MB at 10 Mbit/s.
+    /// How long a stream without new WAL must last to be considered working. A diverged standby is
+    /// `streaming` during each connection attempt, while it receives its last WAL segment again.
+    /// That takes 13 s for 16 MB at 10 Mbit/s.
     private static final Duration STREAM_MIN = Duration.ofSeconds(15);
 
     /// The trial period of a new stream that has not delivered WAL yet.
     ///
-    /// @param starvedSinceNanos since when no WAL had arrived before the stream began; this time applies again if the
-    ///     stream ends
+    /// @param starvedSinceNanos since when no WAL had arrived before the stream began; this time
+    ///   applies again if the stream ends
     /// @param beganNanos when the stream was first seen
     public record Respite(long starvedSinceNanos, long beganNanos) {}
 
-    /// Returns the effective tags, which omit `replicatefrom` while that member is bypassed. The leader uses them to
-    /// decide whether it must keep a slot for this member.
+    /// Returns the effective tags, which omit `replicatefrom` while that member is bypassed. The
+    /// leader uses them to decide whether it must keep a slot for this member.
     public Tags effectiveTags(Tags configured) {
         if (bypassUntilNanos == null) {
             return configured;

@@ -20,22 +20,25 @@ import org.jspecify.annotations.Nullable;
 
 /// The WAL streams that a primary has served since it was promoted or started.
 ///
-/// @param serverStart the postmaster start time, which identifies this run of the server; null if the server is not a
-///     primary
+/// @param serverStart the postmaster start time, which identifies this run of the server; null if
+///   the server is not a primary
 /// @param sinceNanos when the agent first saw it run as a primary
 /// @param byName the streams by their `application_name` in lower case
 public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String, Stream> byName) {
 
     static final Streams NONE = new Streams(null, 0, Map.of());
 
-    /// A standby that leaves WAL unconfirmed for this long is considered to have stopped acknowledging commits.
+    /// A standby that leaves WAL unconfirmed for this long is considered to have stopped
+    /// acknowledging commits.
     private static final Duration STALL = Duration.ofSeconds(2);
 
     /// The stream of one standby.
     ///
     /// @param confirmed the standby's flush position
-    /// @param behindNanos since when the flush position has not moved although the primary has more WAL
-    /// @param stalled whether the flush position had still not moved in a probe at least two seconds later
+    /// @param behindNanos since when the flush position has not moved although the primary has more
+    ///   WAL
+    /// @param stalled whether the flush position had still not moved in a probe at least two
+    ///   seconds later
     /// @param endedNanos when the stream was first seen to have ended; null while it is open
     public record Stream(
             Lsn confirmed,
@@ -83,9 +86,9 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
         return new Streams(start, before.sinceNanos, now);
     }
 
-    /// Returns the last position that a standby confirmed before its stream ended. It may have confirmed more than the
-    /// last probe showed, and its slot keeps that position. The slot is read only right after the stream has ended,
-    /// because it may be created again later.
+    /// Returns the last position that a standby confirmed before its stream ended. It may have
+    /// confirmed more than the last probe showed, and its slot keeps that position. The slot is
+    /// read only right after the stream has ended, because it may be created again later.
     private static Lsn lastConfirmed(LocalPostgres.Primary p, MemberName member, Stream stream) {
         SlotFacts slot = p.server().slots().get(SlotNames.of(member));
         Lsn confirmed =
@@ -101,8 +104,10 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
 
     private static Stream open(Observed seen, @Nullable Stream last, Lsn confirmed, Lsn end) {
         Stream same = last != null && last.confirmed.equals(confirmed) ? last : null;
-        Long behind = seen.holdsSince(same == null ? null : same.behindNanos, confirmed.isBefore(end));
-        // Only the first decision of a cycle has a fresh probe. Later decisions may be made seconds later from the same
+        Long behind =
+                seen.holdsSince(same == null ? null : same.behindNanos, confirmed.isBefore(end));
+        // Only the first decision of a cycle has a fresh probe. Later decisions may be made seconds
+        // later from the same
         // probe.
         boolean probed = seen.evidence().equals(Evidence.NONE);
         boolean stalled = probed ? seen.hasLasted(behind, STALL) : same != null && same.stalled;

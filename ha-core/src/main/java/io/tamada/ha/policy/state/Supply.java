@@ -9,7 +9,7 @@ public enum Supply {
     PROVEN,
     /// The standby was found unable to get the WAL that it lacks, and has received none since.
     CUT_OFF,
-    /// The server's last WAL is what it wrote as a primary, and the agent has not read the DCS since the server became
-    /// a standby.
+    /// The server's last WAL is what it wrote as a primary, and the agent has not read the DCS
+    /// since the server became a standby.
     OWN
 }

@@ -20,12 +20,13 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What an agent remembers about the current phase of a major upgrade. This is not stored, so the rules must work if
-/// all of it is lost.
+/// What an agent remembers about the current phase of a major upgrade. This is not stored, so the
+/// rules must work if all of it is lost.
 ///
-/// @param phase identifies the upgrade, its phase and its successor; empty if the DCS has no upgrade record
-/// @param unledSinceNanos since when no other member can have renewed a lease or obtained failsafe consent; null if one
-///     can
+/// @param phase identifies the upgrade, its phase and its successor; empty if the DCS has no
+///   upgrade record
+/// @param unledSinceNanos since when no other member can have renewed a lease or obtained failsafe
+///   consent; null if one can
 /// @param attempts how the steps and tasks of this phase have ended, by title
 /// @param suspended whether the failover rules are still suspended for the upgrade
 public record UpgradeState(
@@ -56,14 +57,14 @@ public record UpgradeState(
             /// The member waits for something, or retries a step that fails.
             WAITS,
             HELD,
-            /// The member is the standby that is held on the old version, and the other members no longer retain WAL
-            /// for it.
+            /// The member is the standby that is held on the old version, and the other members no
+            /// longer retain WAL for it.
             HELD_WITHOUT_WAL
         }
     }
 
-    /// Returns the text that identifies the phase of a record. The upgraded and finished phases have the same text, so
-    /// that background steps continue when the upgrade is finished.
+    /// Returns the text that identifies the phase of a record. The upgraded and finished phases
+    /// have the same text, so that background steps continue when the upgrade is finished.
     public static String phaseOf(@Nullable UpgradeRecord record) {
         return record == null
                 ? ""
@@ -87,7 +88,9 @@ public record UpgradeState(
         Long unled =
                 seen.holdsSince(
                         s.unledSinceNanos,
-                        record != null && view != null && noOtherMemberCanWrite(record, view, seen.name()));
+                        record != null
+                                && view != null
+                                && noOtherMemberCanWrite(record, view, seen.name()));
         UpgradeState next =
                 new UpgradeState(
                         now,
@@ -108,9 +111,10 @@ public record UpgradeState(
                 : next;
     }
 
-    /// Whether no other member holds the lease or can obtain failsafe consent. Members refuse consent during a
-    /// takeover.
-    private static boolean noOtherMemberCanWrite(UpgradeRecord record, ClusterView view, MemberName me) {
+    /// Whether no other member holds the lease or can obtain failsafe consent. Members refuse
+    /// consent during a takeover.
+    private static boolean noOtherMemberCanWrite(
+            UpgradeRecord record, ClusterView view, MemberName me) {
         FailsafeList list = view.failsafe().value();
         long refusing =
                 list.members().keySet().stream()

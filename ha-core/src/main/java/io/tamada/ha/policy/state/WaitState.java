@@ -6,7 +6,8 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.TaskResult;
 import org.jspecify.annotations.Nullable;
 
-/// The times at which conditions that should be temporary began. Each is null while its condition does not hold.
+/// The times at which conditions that should be temporary began. Each is null while its condition
+/// does not hold.
 ///
 /// @param waiting the member is not in a steady state
 /// @param stopping the server is shutting down although the agent has not started a stop
@@ -38,7 +39,8 @@ public record WaitState(
     }
 
     public WaitState waits(Observed seen, boolean holds) {
-        return new WaitState(seen.holdsSince(waiting, holds), stopping, unsettled, nameTaken, awaited);
+        return new WaitState(
+                seen.holdsSince(waiting, holds), stopping, unsettled, nameTaken, awaited);
     }
 
     public WaitState withSettled(Observed seen, boolean settled) {

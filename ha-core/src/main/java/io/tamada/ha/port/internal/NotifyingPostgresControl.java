@@ -12,8 +12,8 @@ import io.tamada.ha.time.Deadline;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A control that notifies [ServerListener]s of probes, tasks and role changes. It calls them in their order, and in
-/// reverse order when a task has ended.
+/// A control that notifies [ServerListener]s of probes, tasks and role changes. It calls them in
+/// their order, and in reverse order when a task has ended.
 public final class NotifyingPostgresControl extends ForwardingPostgresControl {
 
     private final List<ServerListener> listeners;

@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Stores a member's [StoredRecords] and its copy of the dynamic configuration together with its data.
+/// Stores a member's [StoredRecords] and its copy of the dynamic configuration together with its
+/// data.
 public interface RecordStorage extends AutoCloseable {
 
     /// Stores nothing, so the records are lost when the agent exits.
@@ -22,11 +23,12 @@ public interface RecordStorage extends AutoCloseable {
                 public void save(StoredRecords records) {}
             };
 
-    /// Returns the records that an earlier run of the agent has stored. Called once, before the first HA cycle.
+    /// Returns the records that an earlier run of the agent has stored. Called once, before the
+    /// first HA cycle.
     StoredRecords read();
 
-    /// Stores the records. Called after every decision. Returns immediately and never fails, because a full or hung
-    /// disk must not stop a primary.
+    /// Stores the records. Called after every decision. Returns immediately and never fails,
+    /// because a full or hung disk must not stop a primary.
     void save(StoredRecords records);
 
     /// Starts writing in the background.
@@ -35,7 +37,8 @@ public interface RecordStorage extends AutoCloseable {
     ///   or a task may be replacing it
     default void start(Supplier<@Nullable SystemId> data) {}
 
-    /// Reports that a task may have replaced the data, or may have delayed a write of the records. Returns immediately.
+    /// Reports that a task may have replaced the data, or may have delayed a write of the records.
+    /// Returns immediately.
     default void dataChanged() {}
 
     /// Returns the dynamic configuration that the member last had; empty if none was saved.

@@ -3,8 +3,8 @@ package io.tamada.ha.port.internal;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A destructive action on the local server, such as dropping a slot, killing a process or deleting data, as recorded
-/// in the journal.
+/// A destructive action on the local server, such as dropping a slot, killing a process or deleting
+/// data, as recorded in the journal.
 ///
 /// @param id identifies the kind of action, as a rule ID identifies a kind of decision
 /// @param text what was done, and to what

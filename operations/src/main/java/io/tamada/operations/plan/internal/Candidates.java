@@ -131,7 +131,8 @@ public final class Candidates {
                 || (position(name).isBefore(position(best)) && !keepsUp(name));
     }
 
-    /// Whether a standby is replicating normally. On a busy database every standby is a little behind, and one that keeps up receives the rest while the primary shuts down.
+    /// Whether a standby is replicating normally. On a busy database every standby is a little
+    /// behind, and one that keeps up receives the rest while the primary shuts down.
     private boolean keepsUp(MemberName name) {
         return primary != null
                 && Eligibility.receivesWal(view.member(name))

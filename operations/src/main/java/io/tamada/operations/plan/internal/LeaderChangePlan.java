@@ -254,7 +254,8 @@ public final class LeaderChangePlan {
         return member.software() == null && !facts.report(member.name()).isTamada();
     }
 
-    /// Whether Patroni's REST API would check the candidate against the `sync` key. In quorum mode it accepts a switchover to any member, and the leader then abandons it.
+    /// Whether Patroni's REST API would check the candidate against the `sync` key. In quorum mode
+    /// it accepts a switchover to any member, and the leader then abandons it.
     private boolean patroniChecksSyncKey() {
         return request instanceof Switchover
                 && facts.settings().replication() instanceof ReplicationMode.Priority;
@@ -371,7 +372,8 @@ public final class LeaderChangePlan {
         return new Consequence(CRITICAL, code, message, true, null);
     }
 
-    /// Warns about PgBouncer alarms. The leader proceeds even if it cannot pause or redirect a PgBouncer.
+    /// Warns about PgBouncer alarms. The leader proceeds even if it cannot pause or redirect a
+    /// PgBouncer.
     private List<Consequence> poolerWarnings() {
         return view.members().values().stream()
                 .flatMap(member ->
@@ -386,7 +388,8 @@ public final class LeaderChangePlan {
                 .toList();
     }
 
-    /// Returns why the leader would refuse the request now. A failover without a running leader has no such objections.
+    /// Returns why the leader would refuse the request now. A failover without a running leader has
+    /// no such objections.
     private List<String> objections() {
         MemberName leader = view.leaderName();
         if (leader == null || (facts.servingLeader() == null && !(request instanceof Switchover))) {

@@ -64,7 +64,8 @@ public final class MemberPlans {
 
     public static Plan cancelRestart(HealthFacts facts, String name) {
         MemberPlans plan = new MemberPlans(facts);
-        return plan.planForMembers(List.of(name), members -> plan.cancelRestart(members.getFirst()));
+        return plan.planForMembers(
+                List.of(name), members -> plan.cancelRestart(members.getFirst()));
     }
 
     private Plan planForMembers(List<String> names, Function<List<MemberStatus>, Plan> plan) {

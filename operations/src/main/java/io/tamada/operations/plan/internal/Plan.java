@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// What an operation would do in the present state of a cluster, or why it is not possible.
 public sealed interface Plan {
 
-    /// The message for a confirmed plan that is refused because the cluster has changed; see [Ready#isCoveredBy].
+    /// The message for a confirmed plan that is refused because the cluster has changed; see
+    /// [Ready#isCoveredBy].
     String CHANGED = "The cluster has changed since the plan was made, so nothing was done";
 
     /// @param patroni null if Patroni has no such refusal
@@ -50,7 +51,8 @@ public sealed interface Plan {
             return basis.stream().map(Ready::digest).collect(Collectors.joining("-"));
         }
 
-        /// Whether the plan that the user confirmed, given by its [#token], included every fact of this one. A consequence that no longer applies needs no new confirmation.
+        /// Whether the plan that the user confirmed, given by its [#token], included every fact of
+        /// this one. A consequence that no longer applies needs no new confirmation.
         public boolean isCoveredBy(String token) {
             return basis.stream().map(Ready::digest).allMatch(token::contains);
         }

@@ -22,14 +22,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides the next step in the removal of a member. Has no side effects.
 ///
-/// Every step follows from what is left of the member, so a removal can be repeated at any point. Nothing is changed until the member is known to be down and no commit depends on it. The slots go last, because only their loss cannot be undone.
+/// Every step follows from what is left of the member, so a removal can be repeated at any point.
+/// Nothing is changed until the member is known to be down and no commit depends on it. The slots
+/// go last, because only their loss cannot be undone.
 ///
 /// @param name the name of the member, or of its slot
 /// @param leaderReport the leader's status; null without a leader
 /// @param voters the servers of the embedded DCS; empty for another DCS
 /// @param owners the member that runs each voter, by address; release 0.6.0 does not record it
 /// @param lastKey the member's key as this removal has last seen it; null if it never has
-/// @param settled whether enough time has passed for the DCS to report a stopped voter as unreachable
+/// @param settled whether enough time has passed for the DCS to report a stopped voter as
+///   unreachable
 public record RemovalPlan(
         MemberName name,
         ClusterView view,
@@ -169,7 +172,8 @@ public record RemovalPlan(
         return hasSlots() ? new ReleaseSlots(leader) : new Finished();
     }
 
-    /// Returns the wait or the refusal that blocks the removal; null if the member is known to be down, and no commit depends on it.
+    /// Returns the wait or the refusal that blocks the removal; null if the member is known to be
+    /// down, and no commit depends on it.
     private @Nullable Step obstacle(
             @Nullable MemberStatus key,
             MemberStatus leader,
@@ -178,7 +182,8 @@ public record RemovalPlan(
         if (isLastSynchronousStandby()) {
             return neededForCommits();
         }
-        // A member that this client cannot reach may still be running. It is known to be down only if it has published the state `stopped`, or if its key has expired.
+        // A member that this client cannot reach may still be running. It is known to be down only
+        // if it has published the state `stopped`, or if its key has expired.
         if (key != null
                 && !(key.state().equals(PostgresState.STOPPED.text())
                         && agent == Agent.UNREACHABLE)) {
@@ -202,7 +207,8 @@ public record RemovalPlan(
         if (own.stream().anyMatch(Server::heard) || (!settled && unclaimedOnItsHost().size() > 1)) {
             return new Wait(
                     "the DCS reports the voter of " + name + " as unreachable",
-                    refusalWhileRunning("The DCS voter of " + name + " still runs; stop its agent"));
+                    refusalWhileRunning(
+                            "The DCS voter of " + name + " still runs; stop its agent"));
         }
         return isInSync()
                 ? new Wait(
@@ -220,7 +226,8 @@ public record RemovalPlan(
     }
 
     private Refuse running() {
-        return refusalWhileRunning(name + " is still running; stop its agent and its PostgreSQL first");
+        return refusalWhileRunning(
+                name + " is still running; stop its agent and its PostgreSQL first");
     }
 
     /// Gives the advice to stop the member only if the cluster can do without it. A program acts on
@@ -235,7 +242,8 @@ public record RemovalPlan(
                     "Do not stop %s: no leader is known to run, so it may have to take over"
                             .formatted(name));
         }
-        // Do not rely on the `sync` key alone. A former leader, for example, is needed for commits before that key lists it.
+        // Do not rely on the `sync` key alone. A former leader, for example, is needed for commits
+        // before that key lists it.
         if (settings.replication().isStrict()
                 && !settings.isStandbyCluster()
                 && (isInSync() || lastKey == null || maySync(lastKey))
@@ -249,7 +257,8 @@ public record RemovalPlan(
                                     .formatted(name));
         }
         long left = voters.stream().filter(Server::heard).count() - 1;
-        // If no voter is known to belong to the member, it may run any voter without a recorded owner.
+        // If no voter is known to belong to the member, it may run any voter without a recorded
+        // owner.
         boolean mayVote =
                 ownVoters().isEmpty()
                         ? voters.stream()
@@ -302,7 +311,8 @@ public record RemovalPlan(
                         || sync.standbys().stream().anyMatch(each -> hasSameSlot(each, name)));
     }
 
-    /// Whether the failsafe list has the member. The list is ignored while failsafe mode is off and no votes are required, because nobody maintains it then.
+    /// Whether the failsafe list has the member. The list is ignored while failsafe mode is off and
+    /// no votes are required, because nobody maintains it then.
     private boolean isInFailsafeList() {
         FailsafeList list = view.failsafe().value();
         return (settings.failsafe() != FailsafeMode.OFF || list.needsVotes())
@@ -313,7 +323,8 @@ public record RemovalPlan(
         return view.status().retainSlots().contains(SlotNames.of(name));
     }
 
-    /// Returns the member's voters. A voter that still runs after the member's key is gone is excluded: it belongs to another program now, such as a standalone voter on the same address.
+    /// Returns the member's voters. A voter that still runs after the member's key is gone is
+    /// excluded: it belongs to another program now, such as a standalone voter on the same address.
     private List<Server> ownVoters() {
         List<Server> claimed =
                 voters.stream()
@@ -337,7 +348,8 @@ public record RemovalPlan(
         return fitting.size() == 1 ? fitting : List.of();
     }
 
-    /// Returns the voters on the member's host that have no recorded owner. A member of release 0.6.0 may run one of them.
+    /// Returns the voters on the member's host that have no recorded owner. A member of release
+    /// 0.6.0 may run one of them.
     private List<Server> unclaimedOnItsHost() {
         String url = lastKey == null ? null : lastKey.connUrl();
         if (url == null || owners.containsValue(Objects.requireNonNull(lastKey).name().value())) {

@@ -140,7 +140,8 @@ public final class TagChange {
                                 .formatted(problem));
             }
             case WriteResult.Refused(String reason) -> {
-                // If the write is refused twice at the same revision, the cause is not a concurrent change.
+                // If the write is refused twice at the same revision, the cause is not a concurrent
+                // change.
                 if (config.revision().equals(refusedAt)) {
                     return result(ErrorCode.DCS_REJECTED, "The DCS rejected the tags: " + reason);
                 }
@@ -153,7 +154,8 @@ public final class TagChange {
 
     private Result result(@Nullable ErrorCode error, String message) {
         boolean changed = switchedOver || written;
-        // Once something has changed, report `FAILED`, because the other codes promise that nothing was changed.
+        // Once something has changed, report `FAILED`, because the other codes promise that nothing
+        // was changed.
         boolean failed = changed && error != null && error != ErrorCode.RESULT_UNKNOWN;
         return new Result(failed ? ErrorCode.FAILED : error, changed, message);
     }

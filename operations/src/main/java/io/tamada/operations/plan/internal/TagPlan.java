@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Plans a change of a member's tags, a drain, or the end of one. Has no side effects.
 ///
-/// The plan uses the other members' tags from the dynamic configuration, even before those members have applied them. Of two concurrent drains, the second thus sees the first.
+/// The plan uses the other members' tags from the dynamic configuration, even before those members
+/// have applied them. Of two concurrent drains, the second thus sees the first.
 public final class TagPlan {
 
     private static final String SURVIVES = "survives_another_loss";
@@ -134,7 +135,8 @@ public final class TagPlan {
         return refusal;
     }
 
-    /// Whether the cluster knows the member. A member that is down is recognized by its tags, its slot or the other members' reports.
+    /// Whether the cluster knows the member. A member that is down is recognized by its tags, its
+    /// slot or the other members' reports.
     private boolean isKnown() {
         return key != null
                 || before.at(MemberTags.SETTING, member) != null
@@ -199,7 +201,8 @@ public final class TagPlan {
                         "Meanwhile the cluster still survives the loss of one other member.");
             }
         }
-        // Leave the reassuring consequence out of the basis, so that its appearance needs no new confirmation.
+        // Leave the reassuring consequence out of the basis, so that its appearance needs no new
+        // confirmation.
         consequences.stream()
                 .skip(ofSwitchover)
                 .filter(each -> !each.code().equals(SURVIVES))
@@ -226,7 +229,8 @@ public final class TagPlan {
         };
     }
 
-    /// Adds warnings about the failures that the cluster would no longer survive. For a tag, it warns only about what the tag changes.
+    /// Adds warnings about the failures that the cluster would no longer survive. For a tag, it
+    /// warns only about what the tag changes.
     private void addRedundancyWarnings() {
         boolean drains = request.kind() == Kind.DRAIN;
         if (losesLastSyncStandby()) {
@@ -281,7 +285,8 @@ public final class TagPlan {
                 && (request.kind() == Kind.DRAIN || countSyncCandidates(before) > 0);
     }
 
-    /// Counts the standbys that could confirm commits. After a switchover, one of the current standbys is the leader, and is not counted.
+    /// Counts the standbys that could confirm commits. After a switchover, one of the current
+    /// standbys is the leader, and is not counted.
     private int countSyncCandidates(ConfigDocument config) {
         List<MemberStatus> standbys = standbys(config, this::mayConfirm);
         return standbys.size()
@@ -326,7 +331,8 @@ public final class TagPlan {
                                 facts.settings().crossSite(), leader.site(), standby.site()));
     }
 
-    /// Whether a standby receives WAL. The member key of a lost host still says `streaming`, so the standby's agent or the member that sends it WAL must confirm that.
+    /// Whether a standby receives WAL. The member key of a lost host still says `streaming`, so the
+    /// standby's agent or the member that sends it WAL must confirm that.
     static boolean receivesWal(HealthFacts facts, MemberStatus standby) {
         MemberReport own = facts.report(standby.name());
         if (own.problem() == null) {

@@ -103,7 +103,8 @@ public record TagRequest(Kind kind, String member, Map<String, @Nullable Object>
         return isSynchronous(facts) ? member + " is no longer a synchronous standby" : null;
     }
 
-    /// Whether the member is a synchronous standby, in the DCS or on the leader. Both are checked, because the `sync` key and `synchronous_standby_names` change one after the other.
+    /// Whether the member is a synchronous standby, in the DCS or on the leader. Both are checked,
+    /// because the `sync` key and `synchronous_standby_names` change one after the other.
     boolean isSynchronous(HealthFacts facts) {
         MemberName leader = facts.view().leaderName();
         return facts.settings().replication().isSynchronous()

@@ -149,7 +149,9 @@ public final class ConfigFileWriter {
             throws IOException {
         PeerRule agent = new PeerRule(files.settings().superuser.usernameOrSystemUser());
         List<String> all =
-                lines == null || lines.isEmpty() ? null : agent.withAgentMapping(lines, files.activeHba());
+                lines == null || lines.isEmpty()
+                        ? null
+                        : agent.withAgentMapping(lines, files.activeHba());
         return writeListOrCreate(files.ident(), "ident_file", all, parameters);
     }
 

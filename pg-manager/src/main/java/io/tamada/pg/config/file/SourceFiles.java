@@ -44,7 +44,8 @@ record SourceFiles(ConfigDocument record) {
             return new SourceFiles(
                     ConfigDocument.of(
                             Json.parseObject(
-                                    InputReader.stored(SideFile.CONFIGURATION_MODES.of(data.root())))));
+                                    InputReader.stored(
+                                            SideFile.CONFIGURATION_MODES.of(data.root())))));
         } catch (IOException | JsonException _) {
             return new SourceFiles(ConfigDocument.EMPTY);
         }

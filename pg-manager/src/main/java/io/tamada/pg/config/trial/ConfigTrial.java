@@ -79,7 +79,8 @@ final class ConfigTrial {
         }
         List<ConfigTrialResult.Rejection> rejections =
                 FailingChanges.find(
-                        valid.changesFrom(good), out -> rejectionReason(valid.with(out, good), good));
+                        valid.changesFrom(good),
+                        out -> rejectionReason(valid.with(out, good), good));
         ServerConfig accepted = valid;
         for (ConfigTrialResult.Rejection rejection : rejections) {
             accepted = accepted.with(rejection.settings(), good);
@@ -97,7 +98,8 @@ final class ConfigTrial {
                 lockOuts(accepted, good).partial().stream()
                         .map(text -> "postgresql.pg_hba: " + text)
                         .toList();
-        return new ConfigTrialResult(valid, accepted, corrections, rejections, warnings, outcome, commands);
+        return new ConfigTrialResult(
+                valid, accepted, corrections, rejections, warnings, outcome, commands);
     }
 
     /// Returns the candidate's configuration, with each invalid value replaced by the last good one

@@ -49,7 +49,9 @@ final class FailingChanges {
             Set<String> blamed =
                     !fixing.isEmpty()
                             ? fixing
-                            : !involved.isEmpty() ? involved : findByAddingBack(remaining, excluded, trial);
+                            : !involved.isEmpty()
+                                    ? involved
+                                    : findByAddingBack(remaining, excluded, trial);
             if (blamed.isEmpty()) {
                 // The failure has not recurred.
                 break;
@@ -62,8 +64,8 @@ final class FailingChanges {
 
     /// Finds the failing changes by adding the suspects back one at a time. This is needed when
     /// several changes fail with the same error, so that leaving out just one makes no difference.
-    private static Set<String> findByAddingBack(Set<String> suspects, Set<String> excluded, Trial trial)
-            throws InterruptedException {
+    private static Set<String> findByAddingBack(
+            Set<String> suspects, Set<String> excluded, Trial trial) throws InterruptedException {
         Set<String> held = new TreeSet<>(suspects);
         held.addAll(excluded);
         for (Set<String> unit : units(suspects).stream().limit(TRIALS_MAX).toList()) {

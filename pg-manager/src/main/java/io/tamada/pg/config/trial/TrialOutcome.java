@@ -45,9 +45,7 @@ public sealed interface TrialOutcome {
                 messages.stream().filter(m -> !m.startsWith(noTls) && isError(m)).toList();
         if (messages.stream().noneMatch(m -> m.startsWith("LOG: startup process (PID"))) {
             String reason =
-                    errors.isEmpty()
-                            ? "postgres exited with code " + exitCode
-                            : summarize(errors);
+                    errors.isEmpty() ? "postgres exited with code " + exitCode : summarize(errors);
             return NO_RESOURCES.matcher(reason).find() ? new NotRun(reason) : new Failed(reason);
         }
         // The server would start, but without any user name map.

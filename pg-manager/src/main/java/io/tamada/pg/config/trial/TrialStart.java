@@ -109,7 +109,8 @@ final class TrialStart {
     }
 
     /// @param version the version of the binaries, even if the data has another
-    /// @param checkTls whether to run `postgres` once more to determine [TrialOutcome.Passed#tlsOff]
+    /// @param checkTls whether to run `postgres` once more to determine
+    ///   [TrialOutcome.Passed#tlsOff]
     static TrialOutcome run(
             ServerSettings settings, PgVersion version, ServerConfig config, boolean checkTls)
             throws InterruptedException {
@@ -304,7 +305,8 @@ final class TrialStart {
     /// Quotes the rules that a message refers to, and hides the temporary directory.
     private String readable(String reason, ServerConfig config) {
         String quoted =
-                RULE_LOCATION.matcher(reason)
+                RULE_LOCATION
+                        .matcher(reason)
                         .replaceAll(m -> {
                             List<String> rules =
                                     m.group(2).equals(ServerConfig.HBA)

@@ -90,6 +90,7 @@ public final class Trials implements AutoCloseable {
 
     /// The number of the last request that has a result.
     private long lastCompletedRequest;
+
     /// Whether any trial start has passed, which shows that trials work on this host.
     private boolean hasPassed;
 
@@ -157,7 +158,8 @@ public final class Trials implements AutoCloseable {
                 && lastCompleted != null
                 && lastCompleted.question().trialStart()
                 && lastCompleted.repeat().hasPassed()
-                && !lastCompleted.verdicts().values().stream().allMatch(ConfigTrialResult::hasFullyPassed);
+                && !lastCompleted.verdicts().values().stream()
+                        .allMatch(ConfigTrialResult::hasFullyPassed);
     }
 
     /// Waits for the result of the last requested trial.
@@ -183,7 +185,8 @@ public final class Trials implements AutoCloseable {
     public synchronized @Nullable ConfigTrialResult verdict(MemberRole role) {
         return lastCompleted == null
                 ? null
-                : lastCompleted.verdicts()
+                : lastCompleted
+                        .verdicts()
                         .get(
                                 role.isPrimary()
                                         ? MemberRole.PRIMARY
@@ -207,7 +210,9 @@ public final class Trials implements AutoCloseable {
         ConfigTrialResult verdict = verdict(MemberRole.REPLICA);
         RecoverySettings result = wanted;
         for (ConfigTrialResult.RefusedCommand refusal :
-                verdict == null ? List.<ConfigTrialResult.RefusedCommand>of() : verdict.refusedCommands()) {
+                verdict == null
+                        ? List.<ConfigTrialResult.RefusedCommand>of()
+                        : verdict.refusedCommands()) {
             if (refusal.command().equals(wanted.parameters().get(refusal.name()))) {
                 result =
                         refusal.previous().isEmpty()
@@ -256,7 +261,8 @@ public final class Trials implements AutoCloseable {
         passedCheck = null;
         TrialInput input = trialInput(settings, version, cluster);
         ServerConfig good = inForce.get();
-        Map<MemberRole, ConfigTrialResult> verdicts = evaluate(new Request(settings, cluster, input), good);
+        Map<MemberRole, ConfigTrialResult> verdicts =
+                evaluate(new Request(settings, cluster, input), good);
         if (verdicts.values().stream().allMatch(ConfigTrialResult::hasFullyPassed)) {
             passedCheck =
                     new PassedCheck(
@@ -265,8 +271,8 @@ public final class Trials implements AutoCloseable {
         return verdicts;
     }
 
-    private Map<MemberRole, ConfigTrialResult> evaluate(Request request, @Nullable ServerConfig good)
-            throws InterruptedException {
+    private Map<MemberRole, ConfigTrialResult> evaluate(
+            Request request, @Nullable ServerConfig good) throws InterruptedException {
         ConfigTrial trial = new ConfigTrial(request.settings(), good, members);
         Map<CandidateConfig, ConfigTrialResult> distinct = new HashMap<>();
         Map<MemberRole, ConfigTrialResult> verdicts = new EnumMap<>(MemberRole.class);
@@ -296,7 +302,8 @@ public final class Trials implements AutoCloseable {
 
     /// Runs a trial, or reuses a recent check. If the trial itself throws an exception, the
     /// candidates are accepted untested, because such an error must not block all changes.
-    private Map<MemberRole, ConfigTrialResult> evaluateOrAccept(Request request) throws InterruptedException {
+    private Map<MemberRole, ConfigTrialResult> evaluateOrAccept(Request request)
+            throws InterruptedException {
         try {
             ServerConfig good = inForce.get();
             PassedCheck check = passedCheck;
@@ -339,7 +346,8 @@ public final class Trials implements AutoCloseable {
                         && accepted(before.verdicts()).equals(accepted(verdicts));
         Duration doubled = before != null && same ? before.delay().multipliedBy(2) : RETRY_MIN;
         Duration delay = doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX;
-        lastCompleted = new CompletedTrial(input, verdicts, delay, Deadline.after(instance.time(), delay));
+        lastCompleted =
+                new CompletedTrial(input, verdicts, delay, Deadline.after(instance.time(), delay));
         lastCompletedRequest = request;
         hasPassed |=
                 verdicts.values().stream()

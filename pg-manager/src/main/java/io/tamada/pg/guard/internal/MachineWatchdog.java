@@ -35,8 +35,8 @@ public final class MachineWatchdog implements Watchdog {
     private WatchdogSettings settings;
     private WatchdogSettings inUse;
 
-    /// Whether the user has set `safety_margin`. [WatchdogSettings] cannot distinguish the default from the same number
-    /// in the configuration.
+    /// Whether the user has set `safety_margin`. [WatchdogSettings] cannot distinguish the default
+    /// from the same number in the configuration.
     private boolean marginIsExplicit;
 
     private volatile @Nullable WatchdogDevice device;
@@ -78,8 +78,8 @@ public final class MachineWatchdog implements Watchdog {
         problem = "";
     }
 
-    /// Replaces the settings with those of the `watchdog` section. An explicit `safety_margin` is enforced even if it
-    /// equals the default.
+    /// Replaces the settings with those of the `watchdog` section. An explicit `safety_margin` is
+    /// enforced even if it equals the default.
     public synchronized void configure(ConfigDocument section) {
         reload(WatchdogSettings.of(section));
         marginIsExplicit = section.at("safety_margin") != null;
@@ -105,8 +105,9 @@ public final class MachineWatchdog implements Watchdog {
                 : WatchdogTimetable.withDefaultMargin(lease);
     }
 
-    /// Returns why this member, which can be the leader now, could not with these settings and this `ttl`; null if no
-    /// reason is known. Only a leader tests the device, because opening it starts its timer.
+    /// Returns why this member, which can be the leader now, could not with these settings and this
+    /// `ttl`; null if no reason is known. Only a leader tests the device, because opening it starts
+    /// its timer.
     public synchronized @Nullable String obstacle(WatchdogSettings changed, Duration changedTtl) {
         if (changed.mode() != Mode.REQUIRED || !isHealthy()) {
             return null;
@@ -167,7 +168,8 @@ public final class MachineWatchdog implements Watchdog {
                             timetable.longest());
             check(timeoutSeconds, timetable.longest(), settings);
             feed(opened);
-            keepaliveAtNanos = time.nanos() + WatchdogTimetable.untilKeepalive(leaseRemainingNanos());
+            keepaliveAtNanos =
+                    time.nanos() + WatchdogTimetable.untilKeepalive(leaseRemainingNanos());
             PlatformThreads.start("watchdog-keepalive", () -> keepFeeding(opened));
             failed = false;
             problem = "";
@@ -190,7 +192,8 @@ public final class MachineWatchdog implements Watchdog {
     }
 
     /// Returns the timeout that the device has after an attempt to set one of this range.
-    private static int setShortestTimeout(WatchdogDevice opened, int least, int most) throws IOException {
+    private static int setShortestTimeout(WatchdogDevice opened, int least, int most)
+            throws IOException {
         boolean _ = opened.adjust(least, most);
         return opened.timeout();
     }
@@ -240,9 +243,14 @@ public final class MachineWatchdog implements Watchdog {
     public synchronized void keepAlive(long expiry) {
         expiryNanos = expiry;
         if (!activated && record.inheritedUntilNanos() != null) {
-            // In failsafe mode, the engine continues an earlier agent's leadership without calling activate().
+            // In failsafe mode, the engine continues an earlier agent's leadership without calling
+            // activate().
             activated = true;
-            ttl = Duration.ofSeconds(Math.max(HaTimings.TTL_MIN, Math.ceilDiv(leaseRemainingNanos(), SECOND)));
+            ttl =
+                    Duration.ofSeconds(
+                            Math.max(
+                                    HaTimings.TTL_MIN,
+                                    Math.ceilDiv(leaseRemainingNanos(), SECOND)));
         }
         if (settings.mode() == Mode.OFF || !isSameDevice(settings)) {
             disarm();
@@ -297,14 +305,18 @@ public final class MachineWatchdog implements Watchdog {
             if (restarted) {
                 timeoutSeconds = armed.timeout();
             }
-            // A device that has no timeout this short may use some of the safety margin, so that it does not fire
-            // before the lease guard can stop the server. A device whose timeout exceeds the whole lease is still
+            // A device that has no timeout this short may use some of the safety margin, so that it
+            // does not fire
+            // before the lease guard can stop the server. A device whose timeout exceeds the whole
+            // lease is still
             // better than none.
             long spare =
                     firesAtNanos - now < left - LeaseMargins.KILL.toNanos()
                             ? safetyMargin(ttl).toNanos()
                             : 0;
-            if (restarted || timeoutSeconds * SECOND <= left + spare || timeoutSeconds > timetable.longest()) {
+            if (restarted
+                    || timeoutSeconds * SECOND <= left + spare
+                    || timeoutSeconds > timetable.longest()) {
                 feed(armed);
             }
         } catch (IOException e) {
@@ -333,8 +345,8 @@ public final class MachineWatchdog implements Watchdog {
         return record.inheritedUntilNanos();
     }
 
-    /// Disarms the device in the last second of the lease. That is safe, because no primary starts then, and a renewal
-    /// arms the device again.
+    /// Disarms the device in the last second of the lease. That is safe, because no primary starts
+    /// then, and a renewal arms the device again.
     @Override
     public synchronized void serverStopped() {
         if (leaseRemainingNanos() < SECOND) {

@@ -8,8 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Records in a file which watchdog device is armed and when it fires, because its timer outlives the agent. The lease
-/// guard or the next agent stops the server before then, and disarms the device.
+/// Records in a file which watchdog device is armed and when it fires, because its timer outlives
+/// the agent. The lease guard or the next agent stops the server before then, and disarms the
+/// device.
 ///
 /// This class is not thread-safe.
 final class TimerRecord {
@@ -30,7 +31,8 @@ final class TimerRecord {
         return new TimerRecord(null);
     }
 
-    /// Opens the record of a data directory, and takes over a timer that an earlier agent has left running.
+    /// Opens the record of a data directory, and takes over a timer that an earlier agent has left
+    /// running.
     static TimerRecord of(Path dataDirectory, long nowNanos) {
         Path path = RuntimeFiles.watchdog(dataDirectory);
         TimerRecord record = new TimerRecord(path);
@@ -40,7 +42,8 @@ final class TimerRecord {
                 record.file = left;
                 record.inherited = left.last().armed() ? Path.of(left.device()) : null;
                 if (left.last().shutdownAtNanos() + LeaseMargins.GUARD.toNanos() - nowNanos < 0) {
-                    // The deadline has passed without a reset of the host, so it must no longer stop a server.
+                    // The deadline has passed without a reset of the host, so it must no longer
+                    // stop a server.
                     record.disarmed();
                 }
             }
@@ -50,8 +53,8 @@ final class TimerRecord {
         return record;
     }
 
-    /// Returns the time until which the server may run under the timer of an earlier agent; null if there is no such
-    /// timer.
+    /// Returns the time until which the server may run under the timer of an earlier agent; null if
+    /// there is no such timer.
     @Nullable Long inheritedUntilNanos() {
         GuardFile known = file;
         return inherited != null && known != null && known.last().armed()

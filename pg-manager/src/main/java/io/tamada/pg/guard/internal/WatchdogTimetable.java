@@ -6,10 +6,10 @@ import java.time.Duration;
 
 /// Computes a watchdog timeout, in whole seconds, that fits into the rest of the lease.
 ///
-/// Keepalives are sent a whole number of seconds before [LeaseMargins#DEVICE]. A `safety_margin` that the user has set
-/// is already subtracted from the lease. The default margin is not: it applies while much of the lease is left, and is
-/// dropped near the end, so that the device fires only after the agent and the lease guard have had time to stop the
-/// server.
+/// Keepalives are sent a whole number of seconds before [LeaseMargins#DEVICE]. A `safety_margin`
+/// that the user has set is already subtracted from the lease. The default margin is not: it
+/// applies while much of the lease is left, and is dropped near the end, so that the device fires
+/// only after the agent and the lease guard have had time to stop the server.
 ///
 /// @param longest the timeout after a renewal, in seconds
 /// @param margin the margin that is dropped near the end of the lease, in seconds
@@ -21,8 +21,8 @@ record WatchdogTimetable(int longest, long margin) {
     /// The maximum that the kernel interface accepts.
     private static final int TIMEOUT_MAX = 65_534;
 
-    /// How many of the last keepalives set the timer to the end of the lease. There are several, because one may be
-    /// late.
+    /// How many of the last keepalives set the timer to the end of the lease. There are several,
+    /// because one may be late.
     private static final int FINAL_KEEPALIVES = 3;
 
     private static final long SECOND = 1_000_000_000L;
@@ -34,7 +34,10 @@ record WatchdogTimetable(int longest, long margin) {
 
     static WatchdogTimetable withDefaultMargin(Duration ttl) {
         long usual = AgentKeys.WATCHDOG_SAFETY_MARGIN.defaultValue();
-        long margin = ttl.toSeconds() - usual < FINAL_KEEPALIVES ? LeaseMargins.stop(ttl).toSeconds() : usual;
+        long margin =
+                ttl.toSeconds() - usual < FINAL_KEEPALIVES
+                        ? LeaseMargins.stop(ttl).toSeconds()
+                        : usual;
         return new WatchdogTimetable(longest(ttl, margin), margin);
     }
 
@@ -51,7 +54,8 @@ record WatchdogTimetable(int longest, long margin) {
             long seconds = Math.clamp(left / SECOND, 0, longest);
             return firesIn <= left && seconds * SECOND < firesIn - LEAD ? 0 : (int) seconds;
         }
-        // Linux restarts the timer when the agent dies, so the timeout must fit into the lease at any time until the
+        // Linux restarts the timer when the agent dies, so the timeout must fit into the lease at
+        // any time until the
         // next keepalive.
         long fits = (left - untilKeepalive(left)) / SECOND;
         long withMargin = Math.max(fits + 1 - margin, Math.max(margin, FINAL_KEEPALIVES));

@@ -143,7 +143,8 @@ class ConfigFilesTest {
     }
 
     @Test
-    void rules_of_an_oversized_hba_file_are_treated_as_unknown_rather_than_absent() throws IOException {
+    void rules_of_an_oversized_hba_file_are_treated_as_unknown_rather_than_absent()
+            throws IOException {
         ServerSettings settings = settings(Map.of());
         ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         Files.writeString(files.hba(), "local all all peer\n".repeat(Input.LINES_MAX + 1));

@@ -38,7 +38,8 @@ class TextAtLimitTest {
     private static final String RULE = "host all \"a\",+b 10.0.0.0/8 md5 # abcdef\n";
 
     @Test
-    void input_at_the_size_limit_is_parsed_within_the_launchers_stack_and_heap(@TempDir Path directory) throws Exception {
+    void input_at_the_size_limit_is_parsed_within_the_launchers_stack_and_heap(
+            @TempDir Path directory) throws Exception {
         AtLimit.run(TextAtLimitTest.class, directory);
     }
 
@@ -72,7 +73,9 @@ class TextAtLimitTest {
         AtLimit.Parser admits =
                 text -> {
                     Files.writeString(files.hba(), text);
-                    assertThat(HbaRules.of(files.activeHba()).evaluate("db", "app", "10.0.0.1", false))
+                    assertThat(
+                                    HbaRules.of(files.activeHba())
+                                            .evaluate("db", "app", "10.0.0.1", false))
                             .isEqualTo(HbaRules.HbaVerdict.PASSWORD);
                 };
         String frame = "host all %s\"app\" 10.0.0.0/8 md5\n";

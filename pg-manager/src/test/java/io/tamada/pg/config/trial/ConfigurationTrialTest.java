@@ -364,7 +364,8 @@ class ConfigurationTrialTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void a_mistake_for_another_role_is_reported_and_a_rejection_ends_with_its_cause() throws IOException {
+    void a_mistake_for_another_role_is_reported_and_a_rejection_ends_with_its_cause()
+            throws IOException {
         TestServer one = running(Map.of());
         Path library = folder.resolve("later.so");
         one.section.put(
@@ -487,7 +488,8 @@ class ConfigurationTrialTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"9.6", "10", "11", "12", "14", "16", "17", "18", "19"})
-    void invalid_values_are_not_written_on_other_versions(String major) throws InterruptedException {
+    void invalid_values_are_not_written_on_other_versions(String major)
+            throws InterruptedException {
         refusedValues(UnpackedServer.settings(major));
     }
 
@@ -621,7 +623,8 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
-    void the_check_rejects_settings_that_would_stop_commits_or_archiving() throws InterruptedException {
+    void the_check_rejects_settings_that_would_stop_commits_or_archiving()
+            throws InterruptedException {
         TestServer one = running(Map.of());
         one.section.put(
                 "parameters",

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 class FailingChangesTest {
 
     @Test
-    void two_changes_with_the_same_error_do_not_block_the_revocation_of_an_access_rule() throws InterruptedException {
+    void two_changes_with_the_same_error_do_not_block_the_revocation_of_an_access_rule()
+            throws InterruptedException {
         Set<String> bad = Set.of("session_preload_libraries", "shared_preload_libraries");
         assertThat(
                         FailingChanges.find(

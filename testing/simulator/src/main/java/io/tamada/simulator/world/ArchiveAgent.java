@@ -214,7 +214,10 @@ public final class ArchiveAgent {
                             Looks.history(own),
                             world.streaming().segmentBytes(),
                             false);
-            FileDisposition fate = flaw.fate(ArchivePlan.disposition(file.name(), false, course, ArchiveLookup.NOT_ASKED));
+            FileDisposition fate =
+                    flaw.fate(
+                            ArchivePlan.disposition(
+                                    file.name(), false, course, ArchiveLookup.NOT_ASKED));
             if (fate instanceof FileDisposition.Ask(String name)) {
                 ArchiveLookup answer =
                         archive.get(file.systemId(), name) == null

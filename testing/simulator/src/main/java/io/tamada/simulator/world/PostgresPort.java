@@ -223,7 +223,8 @@ public final class PostgresPort implements PostgresControl {
         return new FailedConnection(
                 ending,
                 server.isHung(),
-                new FailedConnection.SincePreviousAttempt(busy && !hangs, busy || hangs, false, false));
+                new FailedConnection.SincePreviousAttempt(
+                        busy && !hangs, busy || hangs, false, false));
     }
 
     private ServerHealth health() {

@@ -2,8 +2,8 @@ package io.tamada.simulator.world;
 
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.replication.CommitRelease;
-import io.tamada.pg.replication.SlotCopyVerification;
 import io.tamada.pg.replication.SlotChanges;
+import io.tamada.pg.replication.SlotCopyVerification;
 import io.tamada.pg.replication.SlotStep;
 import java.util.List;
 import java.util.Map;

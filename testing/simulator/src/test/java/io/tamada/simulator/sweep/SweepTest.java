@@ -114,7 +114,8 @@ class SweepTest {
         "examples/zookeeper.yml, EXTERNAL_DCS",
         "kubernetes/base/tamada.yaml, KUBERNETES"
     })
-    void the_layouts_have_the_settings_of_the_shipped_files(String file, Layout layout) throws IOException {
+    void the_layouts_have_the_settings_of_the_shipped_files(String file, Layout layout)
+            throws IOException {
         String text = Files.readString(PROJECT.resolve("dist/src/main/dist").resolve(file));
         Map<String, String> shipped = new TreeMap<>();
         SETTING.matcher(text.substring(text.indexOf("bootstrap:")))

@@ -175,7 +175,8 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void a_recheck_shows_new_wal_but_no_position_of_another_role_or_timeline() throws InterruptedException {
+    void a_recheck_shows_new_wal_but_no_position_of_another_role_or_timeline()
+            throws InterruptedException {
         bootstrap("a", "b");
         var seen = (LocalPostgres.Standby) look("b");
         var primary = (LocalPostgres.Primary) look("a");
@@ -372,7 +373,8 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void a_standby_opens_no_stream_until_it_has_replayed_its_wal_and_has_its_slot() throws InterruptedException {
+    void a_standby_opens_no_stream_until_it_has_replayed_its_wal_and_has_its_slot()
+            throws InterruptedException {
         bootstrap("a", "b");
         join("a", "c");
         holdReplay("a", "c");

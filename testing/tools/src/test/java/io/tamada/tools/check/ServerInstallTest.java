@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerInstallTest {
 
     @Test
-    void a_cache_that_is_not_writable_is_named_and_nothing_is_unpacked(@TempDir Path cache, @TempDir Path work)
-            throws Exception {
+    void a_cache_that_is_not_writable_is_named_and_nothing_is_unpacked(
+            @TempDir Path cache, @TempDir Path work) throws Exception {
         Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("r-x------"));
         assumeFalse(Files.isWritable(cache), "root can write to every directory");
         Path script = Path.of("../../dev/servers/install").toAbsolutePath();

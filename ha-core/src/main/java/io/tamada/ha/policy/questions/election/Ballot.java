@@ -19,12 +19,15 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Determines which member should be the next leader. The election, the cluster's health verdict, the choice of a
-/// successor and the dry run of a switchover all use this pure function, whose result does not depend on the member
-/// that runs it. Members that have the same input therefore agree, and none waits for a peer that excludes itself.
+/// Determines which member should be the next leader. The election, the cluster's health verdict,
+/// the choice of a successor and the dry run of a switchover all use this pure function, whose
+/// result does not depend on the member that runs it. Members that have the same input therefore
+/// agree, and none waits for a peer that excludes itself.
 ///
-/// 1. Members with an [Objection] are removed. In quorum mode, so are those that the [Quorum] does not confirm.
-/// 2. The [Ranking] orders the rest. The best members win, and the DCS grants the lease to one of them.
+/// 1. Members with an [Objection] are removed. In quorum mode, so are those that the [Quorum] does
+///    not confirm.
+/// 2. The [Ranking] orders the rest. The best members win, and the DCS grants the lease to one of
+///    them.
 /// 3. If nobody wins, the reason is a [Veto].
 public final class Ballot {
 
@@ -69,9 +72,9 @@ public final class Ballot {
         this.quorum = new Quorum(rules, all, race.lastLeader());
     }
 
-    /// Returns the ballot of an election. A member is not excluded for receiving no WAL, because none does without a
-    /// leader. In quorum mode it is not excluded for being outside `/sync`, because votes can show that it has every
-    /// commit.
+    /// Returns the ballot of an election. A member is not excluded for receiving no WAL, because
+    /// none does without a leader. In quorum mode it is not excluded for being outside `/sync`,
+    /// because votes can show that it has every commit.
     ///
     /// @param answers what each member has reported, including members that do not take part
     public static Ballot election(
@@ -95,10 +98,15 @@ public final class Ballot {
             Function<MemberName, PeerAnswer> answers,
             Set<Reason> waived) {
         return new Ballot(
-                rules, members, answers, waived, new ElectionConditions(false, rules.view().leaderName(), null));
+                rules,
+                members,
+                answers,
+                waived,
+                new ElectionConditions(false, rules.view().leaderName(), null));
     }
 
-    /// Returns the reasons why a member may not be promoted, not counting missing votes; empty for a candidate.
+    /// Returns the reasons why a member may not be promoted, not counting missing votes; empty for
+    /// a candidate.
     public List<Objection> objections(MemberName name) {
         return Objects.requireNonNull(objections.get(name), "not on the ballot");
     }
@@ -133,7 +141,8 @@ public final class Ballot {
         }
         List<Contender> best = best();
         if (best.isEmpty()) {
-            return new Blocked(Veto.TOO_FEW_VOTES, quorum.describeMissingVotes(candidates.getFirst()));
+            return new Blocked(
+                    Veto.TOO_FEW_VOTES, quorum.describeMissingVotes(candidates.getFirst()));
         }
         List<Contender> winners = best.stream().filter(c -> veto(c) == null).toList();
         return winners.isEmpty()
@@ -165,8 +174,9 @@ public final class Ballot {
                 : member.mayBecomeCandidate();
     }
 
-    /// Whether a member that is not ready is ahead of every candidate by more than `maximum_lag_on_failover`. This does
-    /// not apply to a standby cluster, whose source has that WAL too.
+    /// Whether a member that is not ready is ahead of every candidate by more than
+    /// `maximum_lag_on_failover`. This does not apply to a standby cluster, whose source has that
+    /// WAL too.
     private boolean isFarAhead(Contender member) {
         return member.mayBecomeCandidate()
                 && !rules.settings().isStandbyCluster()
@@ -187,10 +197,11 @@ public final class Ballot {
                 .orElse(null);
     }
 
-    /// Whether the better-ranked member is the former leader and is passed over for the other. The former leader may
-    /// fail again, so nobody waits for it unless its additional WAL may contain commits. With synchronous replication
-    /// those can only be commits that did not wait for a standby, and `maximum_lag_on_failover` applies to them. No lag
-    /// is allowed for WAL that the synchronous standbys are known to have confirmed.
+    /// Whether the better-ranked member is the former leader and is passed over for the other. The
+    /// former leader may fail again, so nobody waits for it unless its additional WAL may contain
+    /// commits. With synchronous replication those can only be commits that did not wait for a
+    /// standby, and `maximum_lag_on_failover` applies to them. No lag is allowed for WAL that the
+    /// synchronous standbys are known to have confirmed.
     private boolean yieldsTo(Contender ahead, Contender other) {
         boolean sync = rules.isSynchronous();
         boolean former =
@@ -257,7 +268,8 @@ public final class Ballot {
         return some.stream().map(Contender::name).toList();
     }
 
-    /// Returns the veto against a candidate that follows from another member's WAL on a later timeline; null for none.
+    /// Returns the veto against a candidate that follows from another member's WAL on a later
+    /// timeline; null for none.
     private static @Nullable Blocked vetoOfWal(
             Eligibility rules, Contender holder, Contender candidate) {
         if (!holder.wal().isLaterThan(candidate.wal()) || holder.has(Reason.OTHER_PROMOTION)) {
@@ -289,8 +301,9 @@ public final class Ballot {
                 : null;
     }
 
-    /// Whether the holder has WAL of a timeline that the last leader reserved but never published. The published
-    /// position then says nothing about the lag. Waiting is useful only if that leader could win when it returns.
+    /// Whether the holder has WAL of a timeline that the last leader reserved but never published.
+    /// The published position then says nothing about the lag. Waiting is useful only if that
+    /// leader could win when it returns.
     private static boolean showsUnpublishedCommits(Eligibility rules, Contender holder) {
         ClusterStatus.Reservation last = rules.view().status().reservation();
         return !rules.isSynchronous()
@@ -300,9 +313,9 @@ public final class Ballot {
                 && !rules.isOutOfFailsafe(last.member());
     }
 
-    /// Whether the holder's timeline shows that the DCS is older than the data. A member that was promoted without the
-    /// lease does not show that. Neither does a member that reports `watchdog_failed` and no lineage, because such a
-    /// promotion may be the reason.
+    /// Whether the holder's timeline shows that the DCS is older than the data. A member that was
+    /// promoted without the lease does not show that. Neither does a member that reports
+    /// `watchdog_failed` and no lineage, because such a promotion may be the reason.
     private static boolean showsOutdatedDcs(Eligibility rules, Contender holder) {
         Answered a = holder.answer();
         return !Timelines.isKnownToDcs(rules.view(), holder.wal().timeline())

@@ -49,7 +49,8 @@ public final class Candidates {
         return peers;
     }
 
-    /// Returns the other members in the cluster record whose addresses are known. They include the current members.
+    /// Returns the other members in the cluster record whose addresses are known. They include the
+    /// current members.
     public static Map<MemberName, Peer> recordedPeers(DecisionInput k) {
         Map<MemberName, Peer> peers = new TreeMap<>();
         k.memory()
@@ -76,8 +77,8 @@ public final class Candidates {
         return peers;
     }
 
-    /// Returns the members other than the candidate that may be running as a primary by failsafe consent: those in the
-    /// failsafe list that are not marked as stopped.
+    /// Returns the members other than the candidate that may be running as a primary by failsafe
+    /// consent: those in the failsafe list that are not marked as stopped.
     public static List<Peer> failsafePeers(ClusterView view, MemberName candidate) {
         FailsafeList list = view.failsafe().value();
         Map<MemberName, Peer> current = members(candidate, view);
@@ -101,8 +102,9 @@ public final class Candidates {
         return eligibility(k, view).needsQuorum();
     }
 
-    /// Returns the status that a member has reported. For the local member, this is the status that it would send to a
-    /// peer. A peer without a member key is treated as unable to reach the DCS, even if it does not report that.
+    /// Returns the status that a member has reported. For the local member, this is the status that
+    /// it would send to a peer. A peer without a member key is treated as unable to reach the DCS,
+    /// even if it does not report that.
     public static PeerAnswer answerOf(DecisionInput k, MemberName name) {
         if (name.equals(k.me()) && k.seen().postgres() instanceof LocalPostgres.Standby own) {
             Set<PromotionObstacle> obstacles = PromotionObstacles.of(k.seen(), k.memory());
@@ -153,7 +155,8 @@ public final class Candidates {
                         : 0;
         // The caller has chosen the peers by `/sync`, and knows whether a stream is needed.
         return Ballot.succession(
-                eligibility(k, view).againstRunningLeader(position, lag, own, k.seen().data().lineage()),
+                eligibility(k, view)
+                        .againstRunningLeader(position, lag, own, k.seen().data().lineage()),
                 peers.stream().map(Peer::name).toList(),
                 name -> answerOf(k, name),
                 Set.of(Reason.NO_WAL, Reason.NOT_SYNCHRONOUS));

@@ -31,9 +31,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the DCS and the local data against the [ClusterRecord], the latest state of the cluster that this member
-/// knows. A [Ballot] cannot detect that the DCS or a disk was restored from a backup, because the restored state looks
-/// current.
+/// Checks the DCS and the local data against the [ClusterRecord], the latest state of the cluster
+/// that this member knows. A [Ballot] cannot detect that the DCS or a disk was restored from a
+/// backup, because the restored state looks current.
 public final class ClusterRecordCheck {
 
     /// How often a member requests the records of its peers while its DCS does not appear outdated.
@@ -45,8 +45,8 @@ public final class ClusterRecordCheck {
         return k.memory().cluster().known();
     }
 
-    /// Whether the record is checked. It is not checked in a standby cluster, whose primary is elsewhere, or in a
-    /// paused cluster, which holds no election.
+    /// Whether the record is checked. It is not checked in a standby cluster, whose primary is
+    /// elsewhere, or in a paused cluster, which holds no election.
     public static boolean applies(DecisionInput k) {
         return !k.standbyCluster() && !k.paused();
     }
@@ -65,14 +65,15 @@ public final class ClusterRecordCheck {
         return dcsLacksKnownLeader(k) || TimelineBranches.isUnknownToDcs(k);
     }
 
-    /// Whether this member remembers a leader that the DCS does not show, or a later state of that leader.
+    /// Whether this member remembers a leader that the DCS does not show, or a later state of that
+    /// leader.
     public static boolean dcsLacksKnownLeader(DecisionInput k) {
         return record(k).contradicts(k.storedView()) || lastUpstream(k) != null;
     }
 
-    /// Returns the view to use for an election. If the DCS is outdated, its `/sync` and `/failsafe` keys do not show
-    /// who has the latest commits. They are then left out, so that all members are compared, and lag is measured from
-    /// the recorded position.
+    /// Returns the view to use for an election. If the DCS is outdated, its `/sync` and `/failsafe`
+    /// keys do not show who has the latest commits. They are then left out, so that all members are
+    /// compared, and lag is measured from the recorded position.
     public static ClusterView trustedView(DecisionInput k) {
         ClusterView view = k.storedView();
         ClusterRecord.Progress known = record(k).progress();
@@ -103,8 +104,8 @@ public final class ClusterRecordCheck {
 
     // ---- requesting the records of other members
 
-    /// Returns the members whose records must be requested now. In an ordinary failover there are none, because this
-    /// member has followed the leader and has reached the DCS ever since.
+    /// Returns the members whose records must be requested now. In an ordinary failover there are
+    /// none, because this member has followed the leader and has reached the DCS ever since.
     public static Collection<Peer> peersToAsk(DecisionInput k) {
         ClusterState cluster = k.memory().cluster();
         Long live = cluster.leaderSeenNanos();
@@ -124,9 +125,10 @@ public final class ClusterRecordCheck {
                 .toList();
     }
 
-    /// Whether an agent that has just started has waited long enough for the other members. The wait is needed because
-    /// hosts start at different times, and limited because a host may never return. If a member's address is unknown,
-    /// it can be found only through the DCS, so the wait starts when the DCS is reachable.
+    /// Whether an agent that has just started has waited long enough for the other members. The
+    /// wait is needed because hosts start at different times, and limited because a host may never
+    /// return. If a member's address is unknown, it can be found only through the DCS, so the wait
+    /// starts when the DCS is reachable.
     private static boolean hasWaited(DecisionInput k) {
         boolean isConfirmed = wasLastLeader(k) && !dcsLacksKnownLeader(k);
         Long since =
@@ -148,8 +150,8 @@ public final class ClusterRecordCheck {
 
     // ---- waiting for other members
 
-    /// Returns the members that have not sent their records, for as long as an agent that has seen no live leader waits
-    /// for them.
+    /// Returns the members that have not sent their records, for as long as an agent that has seen
+    /// no live leader waits for them.
     public static Set<MemberName> stillStarting(DecisionInput k) {
         if (!applies(k)
                 || !k.storedView().isLeaderless()
@@ -177,8 +179,9 @@ public final class ClusterRecordCheck {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// Whether the DCS has become empty while this agent was running, and at least half of the members are unreachable.
-    /// This happens on a host that is partitioned off together with a DCS node that has lost its data.
+    /// Whether the DCS has become empty while this agent was running, and at least half of the
+    /// members are unreachable. This happens on a host that is partitioned off together with a DCS
+    /// node that has lost its data.
     public static boolean mayBePartitioned(DecisionInput k) {
         ClusterView before = k.memory().cluster().lastHealthy();
         if (before == null || !isEmpty(k.storedView())) {
@@ -228,8 +231,9 @@ public final class ClusterRecordCheck {
         return !lacksAcknowledgedWal(k) && mayPromoteWithout(k, missing) ? Set.of() : missing;
     }
 
-    /// Whether the member is ahead on the same timeline and may have confirmed synchronous commits. This needs a
-    /// separate check, because a ballot without `/sync` skips a member that is slightly ahead and cannot be promoted.
+    /// Whether the member is ahead on the same timeline and may have confirmed synchronous commits.
+    /// This needs a separate check, because a ballot without `/sync` skips a member that is
+    /// slightly ahead and cannot be promoted.
     private static boolean mayHaveMoreCommits(DecisionInput k, MemberName name) {
         return wasSynchronous(k)
                 && k.seen().postgres() instanceof LocalPostgres.Standby own
@@ -239,15 +243,16 @@ public final class ClusterRecordCheck {
                 && other.position().isAfter(own.position());
     }
 
-    /// Whether the member may have been a synchronous standby. Its current `nosync` tag does not rule that out.
+    /// Whether the member may have been a synchronous standby. Its current `nosync` tag does not
+    /// rule that out.
     private static boolean mayHaveConfirmed(DecisionInput k, MemberName name) {
         return record(k).sync().includes(name)
                 || k.storedView().sync().value().includes(name)
                 || lacksAcknowledgedWal(k);
     }
 
-    /// Whether replication may have been synchronous. The record is checked too, because the settings may come from an
-    /// outdated DCS.
+    /// Whether replication may have been synchronous. The record is checked too, because the
+    /// settings may come from an outdated DCS.
     private static boolean wasSynchronous(DecisionInput k) {
         return k.seen().settings().replication().isSynchronous() || record(k).sync().isActive();
     }
@@ -273,19 +278,23 @@ public final class ClusterRecordCheck {
         ClusterView view = k.storedView();
         ClusterState cluster = k.memory().cluster();
         SyncState sync = record(k).sync();
-        boolean hadSyncStandbys = wasSynchronous(k) && (view.sync().value().isActive() || sync.isActive());
+        boolean hadSyncStandbys =
+                wasSynchronous(k) && (view.sync().value().isActive() || sync.isActive());
         if (!k.raceHasLasted(k.ttl())) {
             return false;
         }
         if (!isEmpty(view) || cluster.lastHealthy() != null) {
             return !hadSyncStandbys && !Candidates.eligibility(k, view).isOutOfFailsafe(k.me());
         }
-        // An operator has started this agent with an empty DCS, to continue with the remaining members. If the cluster
-        // has had a leader in another DCS since then, a third member may have succeeded that leader.
+        // An operator has started this agent with an empty DCS, to continue with the remaining
+        // members. If the cluster
+        // has had a leader in another DCS since then, a third member may have succeeded that
+        // leader.
         if (cluster.leaderSeenNanos() != null && missing.size() > 1) {
             return false;
         }
-        // The leader may have changed `/sync` after it was recorded. In strict mode each of its commits is still on at
+        // The leader may have changed `/sync` after it was recorded. In strict mode each of its
+        // commits is still on at
         // least one other member.
         return !hadSyncStandbys
                 || (sync.leader() != null && !missing.contains(sync.leader()))
@@ -296,9 +305,9 @@ public final class ClusterRecordCheck {
         return Stream.concat(Stream.ofNullable(sync.leader()), sync.standbys().stream());
     }
 
-    /// Whether the member responds that it has no data. Such a member has no commits, and cannot get any until there is
-    /// a leader. Its member key is not used, because that may come from the backup of the DCS. The member is given two
-    /// ttls to get its volume back.
+    /// Whether the member responds that it has no data. Such a member has no commits, and cannot
+    /// get any until there is a leader. Its member key is not used, because that may come from the
+    /// backup of the DCS. The member is given two ttls to get its volume back.
     private static boolean hasNoData(DecisionInput k, MemberName name) {
         return k.answerOf(name) instanceof PeerAnswer.Silent silent
                 && silent.withoutData()
@@ -307,8 +316,9 @@ public final class ClusterRecordCheck {
 
     // ---- what the local data directory shows
 
-    /// Returns the upstream in a standby's recovery configuration if the DCS has no trace of a leader; otherwise null.
-    /// That server is queried directly, because it may be running without an agent.
+    /// Returns the upstream in a standby's recovery configuration if the DCS has no trace of a
+    /// leader; otherwise null. That server is queried directly, because it may be running without
+    /// an agent.
     public static Upstream.@Nullable Member lastUpstream(DecisionInput k) {
         boolean standby =
                 !(k.seen().postgres() instanceof LocalPostgres.Stopped stopped)
@@ -323,9 +333,10 @@ public final class ClusterRecordCheck {
                 : null;
     }
 
-    /// Whether the local data may belong to a member of the upstream's cluster. A member whose address has changed has
-    /// dropped the other members' addresses from its record. Its data may be a copy, which would take the original's
-    /// slot on that upstream and confirm commits in its name.
+    /// Whether the local data may belong to a member of the upstream's cluster. A member whose
+    /// address has changed has dropped the other members' addresses from its record. Its data may
+    /// be a copy, which would take the original's slot on that upstream and confirm commits in its
+    /// name.
     private static boolean mayBeMember(ClusterRecord own, Upstream.Member upstream) {
         return own.progress().timeline() == 0
                 || own.members().values().stream()
@@ -336,9 +347,9 @@ public final class ClusterRecordCheck {
         return (connUrl + "/").startsWith(upstream.connUrl() + "/");
     }
 
-    /// Whether the upstream is a primary or streams from one. An upstream whose member key in this DCS shows that it is
-    /// not streaming is excluded: two standbys may name each other as their upstream, and would wait for each other
-    /// forever.
+    /// Whether the upstream is a primary or streams from one. An upstream whose member key in this
+    /// DCS shows that it is not streaming is excluded: two standbys may name each other as their
+    /// upstream, and would wait for each other forever.
     public static boolean servesElsewhere(DecisionInput k, Upstream.Member upstream) {
         return k.outcome(Rule.ASK_UPSTREAM) instanceof Outcome.OfUpstream(boolean inService)
                 && inService
@@ -350,8 +361,9 @@ public final class ClusterRecordCheck {
                 .filter(member -> isAddressOf(upstream, member.connUrl()));
     }
 
-    /// Returns the members without a member key that a standby without a cluster record can infer from its data. It has
-    /// a physical slot for each member, including its upstream, unless slots are disabled.
+    /// Returns the members without a member key that a standby without a cluster record can infer
+    /// from its data. It has a physical slot for each member, including its upstream, unless slots
+    /// are disabled.
     private static Set<MemberName> knownFromData(DecisionInput k) {
         Upstream.Member upstream = lastUpstream(k);
         LocalPostgres.Server server = k.seen().postgres().running();
@@ -374,9 +386,9 @@ public final class ClusterRecordCheck {
 
     // ---- checking the local WAL
 
-    /// Detects WAL that has been lost from the local disk. Returns a position past the end of the local WAL that this
-    /// primary is known to have reached on its timeline; null if there is none, or if the end has not been read. A
-    /// primary sends and publishes only what it has flushed.
+    /// Detects WAL that has been lost from the local disk. Returns a position past the end of the
+    /// local WAL that this primary is known to have reached on its timeline; null if there is none,
+    /// or if the end has not been read. A primary sends and publishes only what it has flushed.
     public static @Nullable Lsn lostFromDisk(DecisionInput k) {
         if (!(k.outcome(Rule.READ_WAL_END) instanceof Outcome.OfWalEnd(Lsn end)) || end == null) {
             return null;

@@ -38,8 +38,8 @@ public record Contender(
         return objections.isEmpty();
     }
 
-    /// Whether all objections to this member are temporary: it cannot reach the DCS, or it is still replaying its local
-    /// WAL.
+    /// Whether all objections to this member are temporary: it cannot reach the DCS, or it is still
+    /// replaying its local WAL.
     boolean mayBecomeCandidate() {
         return objections.stream()
                 .allMatch(o -> o.reason() == Reason.NO_DCS || o.reason() == Reason.REPLAYING);

@@ -32,15 +32,16 @@ public final class FailoverRequests {
         return request;
     }
 
-    /// Whether the scheduled time is in the future, allowing for clock skew. Patroni and earlier releases keep the time
-    /// in a request while they carry it out, and their clock may be ahead of the local one.
+    /// Whether the scheduled time is in the future, allowing for clock skew. Patroni and earlier
+    /// releases keep the time in a request while they carry it out, and their clock may be ahead of
+    /// the local one.
     private static boolean isInFuture(DecisionInput k, Instant due) {
         boolean longLoopWait = k.loopWait().compareTo(MIN_CLOCK_SKEW) > 0;
         return due.isAfter(k.seen().wall().plus(longLoopWait ? k.loopWait() : MIN_CLOCK_SKEW));
     }
 
-    /// Whether the request has existed for one ttl while there was no leader. The time is measured for the request too,
-    /// because an operator may make it long after the race began.
+    /// Whether the request has existed for one ttl while there was no leader. The time is measured
+    /// for the request too, because an operator may make it long after the race began.
     public static boolean hasRequestTimedOut(DecisionInput k) {
         RequestState.Pending pending = k.memory().requests().pending();
         return k.raceHasLasted(k.ttl())

@@ -7,11 +7,12 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PeerAnswer;
 import java.util.function.Function;
 
-/// Interprets the failsafe list: which of its members may be running as a primary, and which members may become the
-/// leader without being in it.
+/// Interprets the failsafe list: which of its members may be running as a primary, and which
+/// members may become the leader without being in it.
 public final class FailsafeMembers {
 
-    /// The URL fragment that marks a member in the list as stopped. Patroni and earlier releases ignore it.
+    /// The URL fragment that marks a member in the list as stopped. Patroni and earlier releases
+    /// ignore it.
     public static final String STOPPED = "#stopped";
 
     private FailsafeMembers() {}
@@ -34,9 +35,10 @@ public final class FailsafeMembers {
                                 : hasStopped(list, name));
     }
 
-    /// Whether a member outside the failsafe list may join the leader race. Such a member cannot know whether a primary
-    /// is running by failsafe consent. If it [may be needed][#mayJoinUnlisted], it joins after the listed members have
-    /// had one ttl to take over, provided that all of them respond as standbys.
+    /// Whether a member outside the failsafe list may join the leader race. Such a member cannot
+    /// know whether a primary is running by failsafe consent. If it [may be
+    /// needed][#mayJoinUnlisted], it joins after the listed members have had one ttl to take over,
+    /// provided that all of them respond as standbys.
     public static boolean joinsUnlisted(
             Eligibility rules,
             MemberName name,

@@ -37,11 +37,12 @@ public final class LivePeers {
         return Durations.shorter(WAIT_MAX, k.retryTimeout());
     }
 
-    /// Returns the members that the best responding candidate still waits for. In synchronous mode the candidate
-    /// already has every acknowledged commit and need not wait, unless the DCS may be outdated or the candidate may
-    /// have lost WAL.
+    /// Returns the members that the best responding candidate still waits for. In synchronous mode
+    /// the candidate already has every acknowledged commit and need not wait, unless the DCS may be
+    /// outdated or the candidate may have lost WAL.
     ///
-    /// @param unknownTimelineMembers members on a timeline that the DCS does not know; they are given time to start
+    /// @param unknownTimelineMembers members on a timeline that the DCS does not know; they are
+    ///   given time to start
     public static Set<MemberName> awaitedInRace(
             DecisionInput k,
             ClusterView view,
@@ -62,7 +63,8 @@ public final class LivePeers {
                 boolean isUp =
                         k.answerOf(name) instanceof PeerAnswer.Answered
                                 || aboutToAnswer.contains(name);
-                if ((unknownTimelineMembers.contains(name) || (behind && isUp)) && !hasReportedAllWal(k, name)) {
+                if ((unknownTimelineMembers.contains(name) || (behind && isUp))
+                        && !hasReportedAllWal(k, name)) {
                     awaited.add(name);
                 }
             }
@@ -74,9 +76,10 @@ public final class LivePeers {
         return awaited;
     }
 
-    /// Whether this standby's WAL ends before a position that it published as the leader, or that was acknowledged. An
-    /// election allows that if the position may be inside a WAL record. Only another member's WAL shows whether that is
-    /// the case, or whether this disk was reverted to an earlier state.
+    /// Whether this standby's WAL ends before a position that it published as the leader, or that
+    /// was acknowledged. An election allows that if the position may be inside a WAL record. Only
+    /// another member's WAL shows whether that is the case, or whether this disk was reverted to an
+    /// earlier state.
     public static boolean mayHaveLostWal(DecisionInput k, ClusterView view) {
         ClusterStatus status = view.status();
         Lsn known =
@@ -89,7 +92,8 @@ public final class LivePeers {
     }
 
     /// Returns the members whose keys show a timeline that this standby or the DCS does not know.
-    public static Set<MemberName> onUnknownTimeline(DecisionInput k, int mine, boolean dcsIsOutdated) {
+    public static Set<MemberName> onUnknownTimeline(
+            DecisionInput k, int mine, boolean dcsIsOutdated) {
         int least = dcsIsOutdated ? mine : mine + 1;
         Set<MemberName> unknownTimelineMembers = new TreeSet<>();
         for (MemberStatus member : k.storedView().members().values()) {
@@ -105,9 +109,9 @@ public final class LivePeers {
         return unknownTimelineMembers;
     }
 
-    /// Whether the member has reported the real end of its WAL. A standby that has just started reports less WAL than
-    /// it has until it has replayed it. One tagged `nofailover` is not waited for, because it may be a delayed standby
-    /// that never catches up.
+    /// Whether the member has reported the real end of its WAL. A standby that has just started
+    /// reports less WAL than it has until it has replayed it. One tagged `nofailover` is not waited
+    /// for, because it may be a delayed standby that never catches up.
     static boolean hasReportedAllWal(DecisionInput k, MemberName name) {
         return k.answerOf(name) instanceof PeerAnswer.Answered a
                 && (!a.replaying() || a.tags().noFailover());

@@ -14,9 +14,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Maintains [ClusterStatus#losslessEnds], which lists the timelines that ended without the loss of an acknowledged
-/// commit. A commit record does not show whether its client got a response, and the current replication mode says
-/// nothing about an earlier failover. Only the winner of each election knows whether it had every acknowledged commit.
+/// Maintains [ClusterStatus#losslessEnds], which lists the timelines that ended without the loss of
+/// an acknowledged commit. A commit record does not show whether its client got a response, and the
+/// current replication mode says nothing about an earlier failover. Only the winner of each
+/// election knows whether it had every acknowledged commit.
 public final class LosslessEnds {
 
     private static final int KEPT_MAX = 6;
@@ -41,8 +42,9 @@ public final class LosslessEnds {
         return ends;
     }
 
-    /// Whether this member is known to have every acknowledged commit. An election guarantees that if all commits
-    /// waited for standbys. A manual failover does not, because an operator may choose any member.
+    /// Whether this member is known to have every acknowledged commit. An election guarantees that
+    /// if all commits waited for standbys. A manual failover does not, because an operator may
+    /// choose any member.
     private static boolean hasAllAcknowledged(DecisionInput k, ClusterView view) {
         SyncState sync = view.sync().value();
         boolean chosen =
@@ -56,8 +58,8 @@ public final class LosslessEnds {
                 && (confirmedAll || (!chosen && Candidates.isQuorumActive(k, view)));
     }
 
-    /// Returns the entries that a leader on this timeline keeps: those of the most recent earlier timelines. An entry
-    /// for its own timeline is dropped, because that timeline continues.
+    /// Returns the entries that a leader on this timeline keeps: those of the most recent earlier
+    /// timelines. An entry for its own timeline is dropped, because that timeline continues.
     ///
     /// @param current null if unknown
     public static Map<Timeline, Lsn> earlierThan(ClusterStatus status, @Nullable Timeline current) {

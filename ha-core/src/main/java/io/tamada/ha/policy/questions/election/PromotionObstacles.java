@@ -20,8 +20,8 @@ public final class PromotionObstacles {
         return !member.tags().noFailover() && member.extra().obstacles().isEmpty();
     }
 
-    /// Whether these obstacles are reported as `watchdog_failed`, which makes Patroni and earlier releases skip the
-    /// member immediately.
+    /// Whether these obstacles are reported as `watchdog_failed`, which makes Patroni and earlier
+    /// releases skip the member immediately.
     public static boolean reportAsWatchdogFailed(Set<PromotionObstacle> obstacles) {
         return obstacles.stream().anyMatch(o -> o != PromotionObstacle.DCS_UNREACHABLE);
     }

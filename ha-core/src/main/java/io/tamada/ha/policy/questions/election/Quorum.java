@@ -7,9 +7,9 @@ import io.tamada.ha.model.SyncState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the votes of a [Ballot] in quorum mode. A member votes for a candidate if it has no acknowledged commit that
-/// the candidate lacks. Any `quorum + 1` members of `/sync` include one that has a given commit, so a candidate needs
-/// that many votes, including its own.
+/// Counts the votes of a [Ballot] in quorum mode. A member votes for a candidate if it has no
+/// acknowledged commit that the candidate lacks. Any `quorum + 1` members of `/sync` include one
+/// that has a given commit, so a candidate needs that many votes, including its own.
 ///
 /// @param lastLeader the last holder of the leader key; null if unknown
 record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastLeader) {
@@ -20,7 +20,9 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
 
     /// Whether the candidate is known to have every acknowledged commit.
     boolean confirms(Contender candidate) {
-        return !rules.needsQuorum() || votes(candidate) > sync().quorum() || isLastLeaderWithAllWal(candidate);
+        return !rules.needsQuorum()
+                || votes(candidate) > sync().quorum()
+                || isLastLeaderWithAllWal(candidate);
     }
 
     /// Returns the message that explains how many votes a candidate lacks.
@@ -46,9 +48,10 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
                 .count();
     }
 
-    /// Whether the candidate is the last leader and no member has more WAL. It has all of its own commits, so it then
-    /// needs no votes. This does not apply if another member has held the leader key since, because that member may
-    /// have accepted commits before it could rewrite `/sync`.
+    /// Whether the candidate is the last leader and no member has more WAL. It has all of its own
+    /// commits, so it then needs no votes. This does not apply if another member has held the
+    /// leader key since, because that member may have accepted commits before it could rewrite
+    /// `/sync`.
     boolean isLastLeaderWithAllWal(Contender candidate) {
         return sync().isLeader(candidate.name())
                 && (lastLeader == null || lastLeader.equals(candidate.name()))
@@ -56,7 +59,8 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
                         .filter(other -> !other.has(Reason.OTHER_PROMOTION))
                         .noneMatch(other ->
                                 other.wal().isLaterThan(candidate.wal())
-                                        || (canVote(other) && mayHaveMoreCommits(other, candidate)));
+                                        || (canVote(other)
+                                                && mayHaveMoreCommits(other, candidate)));
     }
 
     private static boolean canVote(Contender voter) {
@@ -70,8 +74,10 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
         return switch (member.wal().relationTo(candidate.wal())) {
             case CONTAINED -> false;
             case EXTENDS -> true;
-            // The election that began the candidate's timeline found every commit acknowledged until then, and a member
-            // on an earlier branch has confirmed none since. This argument does not hold for a candidate outside
+            // The election that began the candidate's timeline found every commit acknowledged
+            // until then, and a member
+            // on an earlier branch has confirmed none since. This argument does not hold for a
+            // candidate outside
             // `/sync`, which must have the voter's WAL.
             case FORKED, SAME_NUMBER_OTHER_PROMOTION ->
                     !(candidate.wal().isLaterThan(member.wal())

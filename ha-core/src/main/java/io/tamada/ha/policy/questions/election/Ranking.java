@@ -9,21 +9,22 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The order of the candidates of a [Ballot]. Each candidate has one sort key, so the order has no cycle in which
-/// candidates could wait for each other.
+/// The order of the candidates of a [Ballot]. Each candidate has one sort key, so the order has no
+/// cycle in which candidates could wait for each other.
 final class Ranking {
 
-    /// Orders promotions to the same timeline number by their time. Clocks may differ, so this is only a tie-breaker
-    /// and never a proof.
+    /// Orders promotions to the same timeline number by their time. Clocks may differ, so this is
+    /// only a tie-breaker and never a proof.
     private static final Comparator<Lineage.Promotion> BY_TIME =
             Comparator.comparingLong(Lineage.Promotion::id).thenComparing(Lineage.Promotion::at);
 
     private Ranking() {}
 
-    /// Returns the order with the best candidate first. It compares the timeline, then the time of the promotion to
-    /// that timeline, and then the WAL position. During the first ttl of the election, ties are broken by the requested
-    /// candidate, the site and the failover priority.
-    static Comparator<Contender> of(List<Contender> all, ClusterView view, ElectionConditions race) {
+    /// Returns the order with the best candidate first. It compares the timeline, then the time of
+    /// the promotion to that timeline, and then the WAL position. During the first ttl of the
+    /// election, ties are broken by the requested candidate, the site and the failover priority.
+    static Comparator<Contender> of(
+            List<Contender> all, ClusterView view, ElectionConditions race) {
         Comparator<Contender> order =
                 Comparator.comparingInt((Contender c) -> timeline(c, all))
                         .thenComparingLong(c -> -laterPromotions(c, all))
@@ -42,7 +43,8 @@ final class Ranking {
         return Sites.rank(view, c.name(), request == null ? null : request.site());
     }
 
-    /// Returns the timeline by which a member is ranked. A member that reports none is ranked by its position alone.
+    /// Returns the timeline by which a member is ranked. A member that reports none is ranked by
+    /// its position alone.
     private static int timeline(Contender c, List<Contender> all) {
         return c.wal().timeline() > 0
                 ? c.wal().timeline()

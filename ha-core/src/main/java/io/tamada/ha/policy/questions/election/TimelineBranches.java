@@ -14,8 +14,9 @@ public final class TimelineBranches {
 
     private TimelineBranches() {}
 
-    /// Whether the local timeline history continues past the one in the DCS. Timeline numbers alone do not show this,
-    /// because a promotion may skip some. A reserved timeline is treated as known, although it is not published yet.
+    /// Whether the local timeline history continues past the one in the DCS. Timeline numbers alone
+    /// do not show this, because a promotion may skip some. A reserved timeline is treated as
+    /// known, although it is not published yet.
     static boolean isUnknownToDcs(DecisionInput k) {
         ClusterView view = k.storedView();
         TimelineHistory mine = k.seen().data().history();

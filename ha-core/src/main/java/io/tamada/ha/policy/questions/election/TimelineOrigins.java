@@ -14,14 +14,16 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.PostgresTask;
 import org.jspecify.annotations.Nullable;
 
-/// Determines whether the local timeline belongs to the cluster. If the DCS does not know a timeline, either the DCS
-/// was restored from a backup or someone promoted a standby manually. The two cases can be distinguished only when the
-/// timeline begins, so the result is stored with the data.
+/// Determines whether the local timeline belongs to the cluster. If the DCS does not know a
+/// timeline, either the DCS was restored from a backup or someone promoted a standby manually. The
+/// two cases can be distinguished only when the timeline begins, so the result is stored with the
+/// data.
 public final class TimelineOrigins {
 
     private TimelineOrigins() {}
 
-    /// Whether the local timeline is known to have begun under the leader lease, or the cluster has adopted it.
+    /// Whether the local timeline is known to have begun under the leader lease, or the cluster has
+    /// adopted it.
     static boolean isAuthorized(Observation seen) {
         TimelineOrigin origin = of(seen);
         return origin != null && origin.authorized();
@@ -33,9 +35,10 @@ public final class TimelineOrigins {
         return origin != null && !origin.authorized();
     }
 
-    /// Returns the origin to store; null if the stored one is kept. Nothing is stored while a task runs, because it may
-    /// be replacing the data. The exception is a manual promotion, whose evidence the next start erases. An earlier
-    /// timeline that a server in recovery passes through is not stored either.
+    /// Returns the origin to store; null if the stored one is kept. Nothing is stored while a task
+    /// runs, because it may be replacing the data. The exception is a manual promotion, whose
+    /// evidence the next start erases. An earlier timeline that a server in recovery passes through
+    /// is not stored either.
     public static @Nullable TimelineOrigin toStore(Observation seen) {
         TimelineOrigin stored = seen.origin();
         TimelineOrigin now = of(seen);
@@ -74,11 +77,13 @@ public final class TimelineOrigins {
             return new TimelineOrigin(latest, true);
         }
         if (view != null && continuesOwnTimeline(seen, view)) {
-            // The origin stays unknown for now. The timeline is adopted if this member becomes the leader, and is
+            // The origin stays unknown for now. The timeline is adopted if this member becomes the
+            // leader, and is
             // unauthorized if another member does so first.
             return null;
         }
-        // If no origin was stored before, Patroni or an earlier release may have held the lease during the promotion.
+        // If no origin was stored before, Patroni or an earlier release may have held the lease
+        // during the promotion.
         boolean proven =
                 view != null
                         && wasWrittenLocally(seen)
@@ -86,9 +91,9 @@ public final class TimelineOrigins {
         return proven ? new TimelineOrigin(latest, false) : null;
     }
 
-    /// Whether this member was the last leader and its server was promoted again, for example by an operator during an
-    /// outage of the DCS. Only this member wrote to the previous timeline, and no election has been won since, so no
-    /// other member can have acknowledged a commit.
+    /// Whether this member was the last leader and its server was promoted again, for example by an
+    /// operator during an outage of the DCS. Only this member wrote to the previous timeline, and
+    /// no election has been won since, so no other member can have acknowledged a commit.
     private static boolean continuesOwnTimeline(Observation seen, ClusterView view) {
         ClusterStatus last = view.status();
         MemberName me = seen.me().name();
@@ -102,16 +107,16 @@ public final class TimelineOrigins {
                 && !leaderWroteElsewhere(view, mine);
     }
 
-    /// Whether `pg_rewind` is running or was interrupted. The data then has the leader's WAL and stored origin, but
-    /// still its own control file.
+    /// Whether `pg_rewind` is running or was interrupted. The data then has the leader's WAL and
+    /// stored origin, but still its own control file.
     private static boolean isHalfRewound(Observation seen) {
         return seen.postgres().running() == null
                 && (seen.isTaskRunning(PostgresTask.Rewind.class)
                         || seen.data().interrupted() == DataFacts.Interrupted.REWIND);
     }
 
-    /// Whether a leader has used the local timeline. In a standby cluster this is always true, because the timelines
-    /// come from its source.
+    /// Whether a leader has used the local timeline. In a standby cluster this is always true,
+    /// because the timelines come from its source.
     private static boolean isInUse(Observation seen) {
         boolean leads =
                 seen.postgres() instanceof LocalPostgres.Primary
@@ -134,13 +139,15 @@ public final class TimelineOrigins {
         if (cluster == null
                 || !cluster.equals(seen.postgres().systemId())
                 || (!anotherLeads && view.status().optime().isZero())) {
-            // The DCS knows nothing about this data, so it is accepted if it is that of a primary, from which a new
+            // The DCS knows nothing about this data, so it is accepted if it is that of a primary,
+            // from which a new
             // cluster can start.
             return wasWrittenLocally(seen);
         }
         ClusterStatus.Reservation last = view.status().reservation();
         if (last != null && wasWrittenLocally(seen) && mine.timeline() >= last.timeline().value()) {
-            // The number may be higher than the reserved one, because PostgreSQL skips a number that the archive
+            // The number may be higher than the reserved one, because PostgreSQL skips a number
+            // that the archive
             // already has.
             return last.member().equals(seen.me().name());
         }

@@ -20,7 +20,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Gives every promotion its own timeline number, and determines from the DCS which timelines belong to the cluster.
+/// Gives every promotion its own timeline number, and determines from the DCS which timelines
+/// belong to the cluster.
 ///
 /// The lease holder reserves the number in `/status` before it is promoted. A higher number
 /// therefore means a later election, even if a leader was lost before it published anything else.
@@ -59,9 +60,9 @@ public final class Timelines {
         return WalHistory.of(lineage, end).relationTo(WalHistory.of(ofLeader(view), null));
     }
 
-    /// Whether the leader's lineage proves that the leader has all WAL of this standby. That saves two connections to
-    /// the leader, during which commits may be waiting. If both are on the same timeline, it is sufficient that the
-    /// timeline comes from the same promotion.
+    /// Whether the leader's lineage proves that the leader has all WAL of this standby. That saves
+    /// two connections to the leader, during which commits may be waiting. If both are on the same
+    /// timeline, it is sufficient that the timeline comes from the same promotion.
     public static boolean isOnLeadersBranch(
             ClusterView view, Lineage mine, LocalPostgres.Standby standby) {
         if (!mine.isKnown()

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// What the failures of new connections show about a server that the agent cannot query.
 public final class ConnectionFailures {
 
-    /// How long overload or a monitoring failure must last to be reported, because an occasional slow response is not a
-    /// fault.
+    /// How long overload or a monitoring failure must last to be reported, because an occasional
+    /// slow response is not a fault.
     private static final Duration MIN_DURATION = Duration.ofSeconds(10);
 
     private ConnectionFailures() {}

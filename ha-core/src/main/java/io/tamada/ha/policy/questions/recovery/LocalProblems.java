@@ -40,7 +40,8 @@ public final class LocalProblems {
     private static final AlarmCode HOST_FAULT =
             AlarmCode.critical("host_fault", "The host keeps the agent from working");
 
-    /// How long a host fault must last to be reported. Programs are often slow for a moment, for example after a crash.
+    /// How long a host fault must last to be reported. Programs are often slow for a moment, for
+    /// example after a crash.
     private static final Duration MIN_FAULT_DURATION = Duration.ofSeconds(10);
 
     /// If WAL is missing again this soon, another reinitialization would not help.
@@ -116,8 +117,8 @@ public final class LocalProblems {
                 : ofControlFile(seen);
     }
 
-    /// Returns the alarm for a damaged control file; null if there is none. No alarm is raised during a task or an
-    /// upgrade, which may be replacing the file.
+    /// Returns the alarm for a damaged control file; null if there is none. No alarm is raised
+    /// during a task or an upgrade, which may be replacing the file.
     private static @Nullable Finding ofControlFile(Observation seen) {
         boolean damaged =
                 seen.postgres() instanceof LocalPostgres.Stopped stopped
@@ -147,7 +148,8 @@ public final class LocalProblems {
                         : mayCloneForWal(seen, clonedNanos)
                                 ? "wait for the agent to reinitialize this member automatically"
                                 : "reinitialize this member with: " + ReinitAdvice.command(seen);
-        // The archive is suggested first, because another restore of the same backup would lack the same WAL.
+        // The archive is suggested first, because another restore of the same backup would lack the
+        // same WAL.
         String archive =
                 missing.archive()
                         ? "check that restore_command can fetch this WAL"
@@ -241,8 +243,8 @@ public final class LocalProblems {
                 "the data has diverged from the leader's" + detail, ReinitAdvice.ofDiverged(seen));
     }
 
-    /// Whether the local timeline is later than the leader's. A failover never returns to an earlier timeline, so it
-    /// may be the leader whose data is outdated.
+    /// Whether the local timeline is later than the leader's. A failover never returns to an
+    /// earlier timeline, so it may be the leader whose data is outdated.
     public static boolean isOnLaterTimeline(Observation seen) {
         MemberStatus leader = seen.viewOrEmpty().leaderMember();
         return leader != null
@@ -304,6 +306,7 @@ public final class LocalProblems {
     public static boolean mayCloneForWal(Observation seen, @Nullable Long clonedNanos) {
         return seen.me().removeDataOnMissingWal()
                 && seen.lease() == null
-                && (clonedNanos == null || seen.now() - clonedNanos >= MIN_CLONE_INTERVAL.toNanos());
+                && (clonedNanos == null
+                        || seen.now() - clonedNanos >= MIN_CLONE_INTERVAL.toNanos());
     }
 }

@@ -3,8 +3,8 @@ package io.tamada.ha.policy.questions.recovery;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.Observation;
 
-/// Builds the advice to reinitialize this member. The advice is given only for data that is known to be unusable, and
-/// includes a warning if no other member is known to have its commits.
+/// Builds the advice to reinitialize this member. The advice is given only for data that is known
+/// to be unusable, and includes a warning if no other member is known to have its commits.
 final class ReinitAdvice {
     private ReinitAdvice() {}
 

@@ -15,7 +15,8 @@ public final class StorageFaults {
         return fault != null && fault.isCertain(seen.ttl()) ? fault : null;
     }
 
-    /// Returns the fault of a data directory that is no longer the one that the running server uses; otherwise null.
+    /// Returns the fault of a data directory that is no longer the one that the running server
+    /// uses; otherwise null.
     public static @Nullable StorageFault detachment(Observation seen) {
         StorageFault fault = seen.storage();
         return fault != null && fault.detached() ? fault : null;

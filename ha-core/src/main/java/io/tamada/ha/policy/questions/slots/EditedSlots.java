@@ -23,8 +23,8 @@ public final class EditedSlots {
 
     private EditedSlots() {}
 
-    /// Returns the permanent slots. Where a logical slot on this server differs from its definition, the slot's actual
-    /// database and plugin are used.
+    /// Returns the permanent slots. Where a logical slot on this server differs from its
+    /// definition, the slot's actual database and plugin are used.
     static Map<String, SlotDefinition> effectiveDefinitions(Observation seen) {
         Map<String, SlotDefinition> all = new LinkedHashMap<>(seen.settings().permanentSlots());
         all.putAll(differing(seen));

@@ -22,9 +22,9 @@ public final class ForeignSlots {
 
     private ForeignSlots() {}
 
-    /// Returns the slots of other programs that must not be dropped. Those of a former primary are kept until it
-    /// follows another primary, because it may be promoted again first. After that they would retain WAL forever, and
-    /// the new primary removes the catalog rows that they need.
+    /// Returns the slots of other programs that must not be dropped. Those of a former primary are
+    /// kept until it follows another primary, because it may be promoted again first. After that
+    /// they would retain WAL forever, and the new primary removes the catalog rows that they need.
     static List<String> kept(Observation seen, ClusterView view) {
         Map<String, SlotFacts> slots = of(seen, view);
         SlotRecord record = seen.facts().slotRecord();
@@ -69,8 +69,9 @@ public final class ForeignSlots {
                 .anyMatch(matcher -> matcher.matches(slot.getKey(), slot.getValue()));
     }
 
-    /// Returns a former primary's alarm for the failover slots that it may not drop; null if there are none. PostgreSQL
-    /// stops synchronizing all slots when it finds a local slot with the name of one on the primary.
+    /// Returns a former primary's alarm for the failover slots that it may not drop; null if there
+    /// are none. PostgreSQL stops synchronizing all slots when it finds a local slot with the name
+    /// of one on the primary.
     public static @Nullable Finding staleFailoverSlotAlarm(Observation seen) {
         ClusterView view = seen.view();
         if (view == null

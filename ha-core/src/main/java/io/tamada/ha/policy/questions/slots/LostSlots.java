@@ -46,7 +46,8 @@ public final class LostSlots {
                     boolean lost =
                             local == null
                                     ? hasExisted(seen, view, name)
-                                    : local.lost() && SlotComparison.matchesDefinition(definition, local);
+                                    : local.lost()
+                                            && SlotComparison.matchesDefinition(definition, local);
                     boolean applies =
                             definition instanceof SlotDefinition.Logical
                                     && !"standby".equals(definition.clusterType());
@@ -69,8 +70,8 @@ public final class LostSlots {
                         Values.bool(settings.document().at(key, name, OPTION)).orElse(false));
     }
 
-    /// Sets position 0 in `positions` for the logical slots that exist or have existed, but have no position that a
-    /// standby could copy.
+    /// Sets position 0 in `positions` for the logical slots that exist or have existed, but have no
+    /// position that a standby could copy.
     public static void markWithoutPosition(
             DecisionInput k,
             ClusterView view,

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Decides how much WAL the slots of the other members retain: enough for a rewind, and never so
 /// much that the disk fills.
 public final class MemberWalRetention {
-    /// The least WAL that dropping a slot must free. Less than this is not worth reinitializing its member.
+    /// The least WAL that dropping a slot must free. Less than this is not worth reinitializing its
+    /// member.
     private static final long FREED_MIN = 64L << 20;
 
     private MemberWalRetention() {}
@@ -28,8 +29,9 @@ public final class MemberWalRetention {
     /// the redo point of the last checkpoint that it shares with this standby, which may be its
     /// source by then.
     ///
-    /// The limit is at least the standby's own restartpoint. The primary publishes its redo point as the position of
-    /// its own slot, and the standby has that checkpoint if it has all published WAL.
+    /// The limit is at least the standby's own restartpoint. The primary publishes its redo point
+    /// as the position of its own slot, and the standby has that checkpoint if it has all published
+    /// WAL.
     ///
     /// @return null for no limit
     static @Nullable Lsn rewindStart(Observation seen, ClusterStatus status) {
@@ -49,15 +51,15 @@ public final class MemberWalRetention {
                 : own;
     }
 
-    /// Whether the slot of an absent member is still useful. If the leader no longer has the slot, a new one would
-    /// start after the WAL that the member needs.
+    /// Whether the slot of an absent member is still useful. If the leader no longer has the slot,
+    /// a new one would start after the WAL that the member needs.
     static boolean isWorthKeeping(String name, Map<String, SlotFacts> slots, ClusterStatus status) {
         SlotFacts local = slots.get(name);
         return local != null ? !local.lost() : status.slots().containsKey(name);
     }
 
-    /// Returns the slots to drop because they are about to fill the disk. A slot is included only if dropping it would
-    /// at least double the free space, given everything else that retains WAL.
+    /// Returns the slots to drop because they are about to fill the disk. A slot is included only
+    /// if dropping it would at least double the free space, given everything else that retains WAL.
     ///
     /// @param expendable whether a slot is kept only for a member that does not use it
     static Set<String> fillingDisk(

@@ -28,7 +28,8 @@ public record SlotPlanner(DecisionInput k, ClusterView view) {
         Map<String, SlotPlan.Wanted> wanted = new TreeMap<>();
         boolean leads = k.seen().lease() != null;
         int version = version();
-        // The leader needs all slots until another member takes over. A drained member keeps them too, because it may
+        // The leader needs all slots until another member takes over. A drained member keeps them
+        // too, because it may
         // be the leader again soon, and copying a logical slot requires a restart.
         boolean noFailover = !leads && k.seen().me().tags().neverLeads();
         boolean keepForAll = version >= 110_000 && !k.seen().settings().memberSlotsTtl().isZero();
@@ -74,15 +75,16 @@ public record SlotPlanner(DecisionInput k, ClusterView view) {
         wanted.keySet().removeAll(fillingDisk);
         absent.addAll(fillingDisk);
         boolean clean = leads || !view.isLeaderless();
-        // Patroni neither copies nor advances a slot that has the failover option, so the option is used only if no
+        // Patroni neither copies nor advances a slot that has the failover option, so the option is
+        // used only if no
         // member runs Patroni.
         boolean failoverOption =
                 view.members().values().stream().allMatch(member -> member.software() != null);
         return new SlotPlan(wanted, ignored, k.paused(), clean, absent, failoverOption);
     }
 
-    /// Returns the plan for when `use_slots` is off. The remaining managed slots must be dropped, or they would retain
-    /// WAL forever.
+    /// Returns the plan for when `use_slots` is off. The remaining managed slots must be dropped,
+    /// or they would retain WAL forever.
     public SlotPlan noSlots() {
         return new SlotPlan(Map.of(), ignored(), k.paused(), false);
     }
@@ -115,7 +117,8 @@ public record SlotPlanner(DecisionInput k, ClusterView view) {
                         : fromMe && !view.leader().isHeldBy(member.name());
         boolean exists = keepForAll ? !noFailover || fromMe : active;
         Lsn position = view.status().slots().get(SlotNames.of(member.name()));
-        // The position of a member that does not follow the leader is not used, because it may have to be rewound to an
+        // The position of a member that does not follow the leader is not used, because it may have
+        // to be rewound to an
         // earlier one.
         boolean follows =
                 member.software() == null ? !member.isPrimary() : member.replicationState() != null;
@@ -132,7 +135,8 @@ public record SlotPlanner(DecisionInput k, ClusterView view) {
                 : null;
     }
 
-    private void addPermanentSlots(boolean leads, int version, Map<String, SlotPlan.Wanted> wanted) {
+    private void addPermanentSlots(
+            boolean leads, int version, Map<String, SlotPlan.Wanted> wanted) {
         boolean physicalOnly = k.standbyCluster() || (!leads && !streamsAllTheWayFromPrimary());
         String own = SlotNames.of(k.me());
         String kind = k.standbyCluster() ? "standby" : "primary";
@@ -158,8 +162,9 @@ public record SlotPlanner(DecisionInput k, ClusterView view) {
         }
     }
 
-    /// Plans a logical slot on the primary, where only a slot that is planned without a position is created. An
-    /// invalidated slot is left out of the plan, so it is dropped first unless [LostSlots] keeps it.
+    /// Plans a logical slot on the primary, where only a slot that is planned without a position is
+    /// created. An invalidated slot is left out of the plan, so it is dropped first unless
+    /// [LostSlots] keeps it.
     private void addLogicalSlotOnPrimary(
             String name, SlotDefinition slot, Map<String, SlotPlan.Wanted> wanted) {
         LocalPostgres.Server server = k.seen().postgres().running();

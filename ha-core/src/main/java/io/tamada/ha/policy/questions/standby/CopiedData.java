@@ -8,16 +8,17 @@ import io.tamada.ha.policy.Observation;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a standby whose data was replaced with a copy from being trusted too early. `/sync` lists members by name, but
-/// it was the previous data that confirmed the commits. Strict mode keeps its last standby in `/sync` even while that
-/// standby is restored from a backup. Such a copy is not promoted and has no vote until it has all WAL that the leader
-/// had when the copy connected. The same applies to a standby with a gap in its WAL, until the gap is filled.
+/// Keeps a standby whose data was replaced with a copy from being trusted too early. `/sync` lists
+/// members by name, but it was the previous data that confirmed the commits. Strict mode keeps its
+/// last standby in `/sync` even while that standby is restored from a backup. Such a copy is not
+/// promoted and has no vote until it has all WAL that the leader had when the copy connected. The
+/// same applies to a standby with a gap in its WAL, until the gap is filled.
 public final class CopiedData {
 
     private CopiedData() {}
 
-    /// Whether `/sync` lists this member although its data may lack commits that it confirmed. A member outside `/sync`
-    /// is added only after it has caught up.
+    /// Whether `/sync` lists this member although its data may lack commits that it confirmed. A
+    /// member outside `/sync` is added only after it has caught up.
     public static boolean isBehind(Observation seen) {
         if (!(seen.facts().copied() || seen.facts().walGap())
                 || seen.postgres() instanceof LocalPostgres.Primary
@@ -35,8 +36,8 @@ public final class CopiedData {
                 || own.position().isBefore(target);
     }
 
-    /// Returns the position that a copy must reach: the first end of WAL that the leader reported on this stream. A
-    /// later position might never be reached on a busy database.
+    /// Returns the position that a copy must reach: the first end of WAL that the leader reported
+    /// on this stream. A later position might never be reached on a busy database.
     ///
     /// @return null unless a copy streams from the leader
     public static @Nullable Lsn catchUpPosition(Observation seen) {

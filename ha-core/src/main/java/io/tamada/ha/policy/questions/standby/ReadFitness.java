@@ -19,11 +19,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a standby may receive read traffic. A server can answer queries without following the leader. It may
-/// then show rows that the cluster has lost, and its WAL position may belong to another timeline history.
+/// Decides whether a standby may receive read traffic. A server can answer queries without
+/// following the leader. It may then show rows that the cluster has lost, and its WAL position may
+/// belong to another timeline history.
 ///
-/// An unfit standby stays unfit while there is no leader or the DCS is unreachable. Their absence makes only a former
-/// primary unfit, because a failover may have happened without it.
+/// An unfit standby stays unfit while there is no leader or the DCS is unreachable. Their absence
+/// makes only a former primary unfit, because a failover may have happened without it.
 public final class ReadFitness {
 
     private ReadFitness() {}
@@ -44,8 +45,9 @@ public final class ReadFitness {
                 || (view != null && mayHaveDiverged(seen, memory.rewind(), view, standby));
     }
 
-    /// Whether another member may have replaced this former primary. If the DCS is down for all members, they stream
-    /// from the former primary again, which shows that no failover has happened.
+    /// Whether another member may have replaced this former primary. If the DCS is down for all
+    /// members, they stream from the former primary again, which shows that no failover has
+    /// happened.
     ///
     /// @param last null if this agent has never read the DCS
     private static boolean mayHaveBeenReplaced(
@@ -73,8 +75,9 @@ public final class ReadFitness {
         return cluster != null && !cluster.equals(standby.systemId());
     }
 
-    /// Whether the history in the DCS suggests that the standby has diverged. This is used until a comparison with the
-    /// leader has a result, which can take long because the leader must respond.
+    /// Whether the history in the DCS suggests that the standby has diverged. This is used until a
+    /// comparison with the leader has a result, which can take long because the leader must
+    /// respond.
     private static boolean mayHaveDiverged(
             Observation seen, RewindState rewind, ClusterView view, LocalPostgres.Standby standby) {
         boolean compared =
@@ -94,8 +97,8 @@ public final class ReadFitness {
                 : relation == WalHistory.Relation.SAME_NUMBER_OTHER_PROMOTION;
     }
 
-    /// Returns the cluster's timeline history: the leader's lineage, or `/history` for a Patroni leader, which
-    /// publishes no lineage.
+    /// Returns the cluster's timeline history: the leader's lineage, or `/history` for a Patroni
+    /// leader, which publishes no lineage.
     private static WalHistory history(ClusterView view) {
         MemberStatus leader = view.leaderMember();
         Lineage lineage = leader != null ? leader.lineage() : view.status().lineage();

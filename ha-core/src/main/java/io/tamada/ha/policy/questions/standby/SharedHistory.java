@@ -12,17 +12,17 @@ import io.tamada.ha.policy.questions.election.Timelines;
 
 /// Decides whether a standby may connect to the leader.
 ///
-/// PostgreSQL does not reject a diverged standby. The primary sends the rest of the old timeline, and takes the
-/// position in the standby's reply as a confirmation of its own commits up to that position. A standby therefore
-/// connects only when the leader is known to have all of its WAL.
+/// PostgreSQL does not reject a diverged standby. The primary sends the rest of the old timeline,
+/// and takes the position in the standby's reply as a confirmation of its own commits up to that
+/// position. A standby therefore connects only when the leader is known to have all of its WAL.
 ///
 /// A standby cluster is exempt: it has no commits, and its source may never respond to a
 /// comparison.
 public final class SharedHistory {
     private SharedHistory() {}
 
-    /// Whether the leader's member key shows that the leader has all local WAL. Otherwise only a comparison with this
-    /// leader can show that.
+    /// Whether the leader's member key shows that the leader has all local WAL. Otherwise only a
+    /// comparison with this leader can show that.
     public static boolean leaderKeyShowsAllWal(DecisionInput k, ClusterView view) {
         MemberStatus leader = view.leaderMember();
         Timeline mine = k.seen().postgres().timeline();

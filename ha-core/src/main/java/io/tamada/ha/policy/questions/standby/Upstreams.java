@@ -63,7 +63,8 @@ public final class Upstreams {
 
     /// Returns the `replicatefrom` member; null if there is none. The tag is ignored if it forms a
     /// cycle, whose members would receive no WAL.
-    public static @Nullable MemberName replicateFromMember(ClusterView view, MemberName name, Tags tags) {
+    public static @Nullable MemberName replicateFromMember(
+            ClusterView view, MemberName name, Tags tags) {
         return chain(view, tags.replicateFrom()).contains(name) && !view.leader().isHeldBy(name)
                 ? null
                 : tags.replicateFrom();
@@ -86,7 +87,8 @@ public final class Upstreams {
 
     /// Returns the source for timeline comparison and rewind: the remote source in a standby
     /// cluster, and otherwise the leader.
-    public static Upstream comparisonSource(DecisionInput k, ClusterView view, @Nullable MemberName leader) {
+    public static Upstream comparisonSource(
+            DecisionInput k, ClusterView view, @Nullable MemberName leader) {
         StandbyCluster source = k.seen().settings().standbyCluster();
         if (source != null) {
             return new Upstream.Remote(source);

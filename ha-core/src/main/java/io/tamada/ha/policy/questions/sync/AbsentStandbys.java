@@ -19,9 +19,9 @@ import java.util.TreeSet;
 
 /// Distinguishes a synchronous standby that has failed from one that is only slow to reconnect.
 ///
-/// A primary that stops waiting for its standbys acknowledges commits alone, and no member can then replace it. A
-/// missing stream does not justify that, because every promotion and restart ends all streams. Neither does a missing
-/// member key, because all keys expire during an outage of the DCS.
+/// A primary that stops waiting for its standbys acknowledges commits alone, and no member can then
+/// replace it. A missing stream does not justify that, because every promotion and restart ends all
+/// streams. Neither does a missing member key, because all keys expire during an outage of the DCS.
 public final class AbsentStandbys {
 
     /// How long commits wait for a standby that is alive but does not stream.
@@ -42,8 +42,9 @@ public final class AbsentStandbys {
                 && k.memory().replication().streams().acknowledges(name.value());
     }
 
-    /// Returns the members that are about to connect and that commits should keep waiting for. Without them, commits
-    /// would wait for fewer standbys than they do now, or for fewer that may be promoted.
+    /// Returns the members that are about to connect and that commits should keep waiting for.
+    /// Without them, commits would wait for fewer standbys than they do now, or for fewer that may
+    /// be promoted.
     ///
     /// @param needed how many standbys commits wait for
     public static Set<MemberName> worthWaitingFor(
@@ -56,9 +57,9 @@ public final class AbsentStandbys {
         return expected;
     }
 
-    /// Returns the running members that should become synchronous as soon as they have caught up, because too few of
-    /// the active ones may be promoted. The leader must poll for that, because no key in the DCS changes when they
-    /// catch up.
+    /// Returns the running members that should become synchronous as soon as they have caught up,
+    /// because too few of the active ones may be promoted. The leader must poll for that, because
+    /// no key in the DCS changes when they catch up.
     public static Set<MemberName> catchingUp(
             DecisionInput k, ClusterView view, Set<MemberName> active, int wanted) {
         Set<MemberName> returning = new TreeSet<>();
@@ -89,7 +90,8 @@ public final class AbsentStandbys {
     /// Returns the members that are about to stream from this one, and could then be synchronous.
     ///
     /// @param active the standbys that are already chosen to be synchronous
-    public static Set<MemberName> expected(DecisionInput k, ClusterView view, Set<MemberName> active) {
+    public static Set<MemberName> expected(
+            DecisionInput k, ClusterView view, Set<MemberName> active) {
         Set<MemberName> expected = new TreeSet<>(view.members().keySet());
         expected.addAll(Candidates.othersInSyncKey(k.me(), view.sync().value()));
         view.failsafe().value().members().keySet().stream()
@@ -131,8 +133,8 @@ public final class AbsentStandbys {
         return !answer.obstacles().contains(PromotionObstacle.STORAGE);
     }
 
-    /// Whether a member whose stream has ended is still alive. The member key of a failed host still says that it
-    /// streams, so the member must have connected again or updated its key.
+    /// Whether a member whose stream has ended is still alive. The member key of a failed host
+    /// still says that it streams, so the member must have connected again or updated its key.
     private static boolean isAliveAfterStreamEnded(DecisionInput k, MemberStatus member) {
         return member.isRunning()
                 && (isConnected(k, member.name())
@@ -140,9 +142,9 @@ public final class AbsentStandbys {
                                 && !"streaming".equals(member.replicationState())));
     }
 
-    /// Whether the member runs as a standby or is about to. A former leader may not have reported its demotion yet. If
-    /// member keys do not expire, the key of a failed leader looks the same, so it is trusted only right after a
-    /// switchover.
+    /// Whether the member runs as a standby or is about to. A former leader may not have reported
+    /// its demotion yet. If member keys do not expire, the key of a failed leader looks the same,
+    /// so it is trusted only right after a switchover.
     private static boolean isAboutToRun(DecisionInput k, MemberStatus member) {
         if (!member.isRunning()) {
             // A stopped member publishes a timeline only if nothing keeps it from starting.
@@ -166,7 +168,8 @@ public final class AbsentStandbys {
                 && sites.allows(member.site());
     }
 
-    private static boolean couldAcknowledge(DecisionInput k, ClusterView view, MemberStatus member) {
+    private static boolean couldAcknowledge(
+            DecisionInput k, ClusterView view, MemberStatus member) {
         return mayBeSynchronous(k, view, member)
                 && !member.lacksWal()
                 && member.alarms().stream()

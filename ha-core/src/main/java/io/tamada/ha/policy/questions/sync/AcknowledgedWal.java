@@ -21,8 +21,8 @@ public final class AcknowledgedWal {
 
     private AcknowledgedWal() {}
 
-    /// Returns the end of the WAL that may contain acknowledged commits; null if some commits may not wait for
-    /// standbys.
+    /// Returns the end of the WAL that may contain acknowledged commits; null if some commits may
+    /// not wait for standbys.
     public static @Nullable Lsn end(DecisionInput k, ClusterView view, LocalPostgres.Primary p) {
         SyncNames names = SyncNames.parse(p.synchronousStandbyNames());
         if (!k.seen().settings().replication().isSynchronous()
@@ -43,8 +43,9 @@ public final class AcknowledgedWal {
         return earlier(Lsn.max(now, published(k, view.status())), p.position());
     }
 
-    /// Returns the previously published position, which is a lower limit because standbys disconnect and commits may
-    /// not always have waited. A previous leader's position is capped at the point where this timeline forks from it.
+    /// Returns the previously published position, which is a lower limit because standbys
+    /// disconnect and commits may not always have waited. A previous leader's position is capped at
+    /// the point where this timeline forks from it.
     private static Lsn published(DecisionInput k, ClusterStatus status) {
         Lsn end = Objects.requireNonNullElse(status.acknowledged(), status.optime());
         var own = k.seen().data().lineage();

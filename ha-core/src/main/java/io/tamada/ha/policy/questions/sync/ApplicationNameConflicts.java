@@ -32,7 +32,8 @@ public final class ApplicationNameConflicts {
     private ApplicationNameConflicts() {}
 
     /// Updates the evidence from this observation.
-    public static SenderMemory updatedMemory(Observation seen, ClusterView view, SenderMemory before) {
+    public static SenderMemory updatedMemory(
+            Observation seen, ClusterView view, SenderMemory before) {
         if (before.equals(SenderMemory.NONE)
                 && !(seen.postgres() instanceof LocalPostgres.Primary
                         && seen.settings().replication().isSynchronous())) {
@@ -43,7 +44,8 @@ public final class ApplicationNameConflicts {
         for (MemberName name : names(view)) {
             long senders = senders(seen, name);
             Long last = senders > 1 ? Long.valueOf(seen.now()) : before.duplicateAt().get(name);
-            // Without slots, only the member key shows whether the remaining sender is the member, and that key may be
+            // Without slots, only the member key shows whether the remaining sender is the member,
+            // and that key may be
             // one ttl old.
             boolean counts = senders > 1 || (senders > 0 && !seen.settings().useSlots());
             if (last != null
@@ -67,15 +69,16 @@ public final class ApplicationNameConflicts {
         return found;
     }
 
-    /// Returns the names whose conflict has lasted long enough for an alarm. A single probe can see a new sender before
-    /// its slot is active.
+    /// Returns the names whose conflict has lasted long enough for an alarm. A single probe can see
+    /// a new sender before its slot is active.
     private static Set<MemberName> persistentConflicts(Observation seen, SenderMemory memory) {
         Set<MemberName> found = new TreeSet<>(memory.duplicateAt().keySet());
         long grace = GRACE.plus(seen.settings().timings().loopWait()).toNanos();
         Streams streams = seen.memory().replication().streams();
         memory.deniedSince()
                 .forEach((name, since) -> {
-                    // A host that fails before it reports its stream also leaves a sender, but that one holds the slot
+                    // A host that fails before it reports its stream also leaves a sender, but that
+                    // one holds the slot
                     // and confirms nothing.
                     boolean other = streams.acknowledges(name.value()) || isSlotIdle(seen, name);
                     if (other && seen.now() - since >= grace) {
@@ -119,8 +122,8 @@ public final class ApplicationNameConflicts {
         return names;
     }
 
-    /// Counts the WAL senders with the member's name. This includes senders in `catchup` state, which may confirm
-    /// commits before the next probe.
+    /// Counts the WAL senders with the member's name. This includes senders in `catchup` state,
+    /// which may confirm commits before the next probe.
     private static long senders(Observation seen, MemberName name) {
         if (!(seen.postgres() instanceof LocalPostgres.Primary p)
                 || name.equals(seen.me().name())) {
@@ -138,8 +141,8 @@ public final class ApplicationNameConflicts {
         return seen.settings().useSlots() && slot != null && !slot.active();
     }
 
-    /// Whether the member key says that the member is not streaming. Patroni before 3.0.3 publishes no replication
-    /// state, so a missing state means nothing for a Patroni member.
+    /// Whether the member key says that the member is not streaming. Patroni before 3.0.3 publishes
+    /// no replication state, so a missing state means nothing for a Patroni member.
     private static boolean reportsNotStreaming(@Nullable MemberStatus member) {
         return member != null
                 && !"streaming".equals(member.replicationState())

@@ -14,7 +14,8 @@ public final class AwaitedStandby {
 
     private AwaitedStandby() {}
 
-    /// Whether this standby is not streaming from the primary, and the primary has too few other standbys to commit.
+    /// Whether this standby is not streaming from the primary, and the primary has too few other
+    /// standbys to commit.
     public static boolean isAwaited(DecisionInput k) {
         ClusterView view = k.seen().viewOrEmpty();
         MemberStatus leader = view.leaderMember();
@@ -26,7 +27,8 @@ public final class AwaitedStandby {
                 || !leader.isPrimary()
                 || leader.timeline() == null
                 || !(k.seen().postgres() instanceof LocalPostgres.Standby standby)
-                // The timeline is compared because the WAL receiver of a stream from a failed host stays until replay
+                // The timeline is compared because the WAL receiver of a stream from a failed host
+                // stays until replay
                 // has caught up.
                 || (standby.isStreaming() && leader.timeline().equals(standby.timeline()))) {
             return false;
@@ -43,8 +45,8 @@ public final class AwaitedStandby {
                 && AbsentStandbys.mayBeSynchronous(k, view, me);
     }
 
-    /// Returns the number of standbys that commits wait for. If the primary continues with fewer than the configured
-    /// number, `/sync` shows that.
+    /// Returns the number of standbys that commits wait for. If the primary continues with fewer
+    /// than the configured number, `/sync` shows that.
     private static int needed(ReplicationMode mode, SyncState key) {
         return Math.max(
                 mode.isStrict() ? 1 : 0,

@@ -136,7 +136,8 @@ public final class QuorumPlanner {
     /// Whether the key and the setting together satisfy the invariant.
     public static boolean isSafe(
             MemberName me, SyncState key, int number, SortedSet<MemberName> standbys) {
-        return invariantViolation(me, key.leader(), key.quorum(), key.standbys(), number, standbys) == null;
+        return invariantViolation(me, key.leader(), key.quorum(), key.standbys(), number, standbys)
+                == null;
     }
 
     private static @Nullable String invariantViolation(
@@ -294,7 +295,8 @@ public final class QuorumPlanner {
         if (!dead.isEmpty()
                 && !rest.isEmpty()
                 && (voters.isEmpty() || !common(rest, voters).isEmpty())) {
-            if (invariantViolation(me, leader, quorum, voters, Math.min(numsync, rest.size()), rest) != null) {
+            if (invariantViolation(me, leader, quorum, voters, Math.min(numsync, rest.size()), rest)
+                    != null) {
                 // Those that are voters must be removed from the key first.
                 dead = without(dead, voters);
                 rest = without(sync, dead);

@@ -55,8 +55,8 @@ public record QuorumSteps(
         return steps.isEmpty() ? afterLastStep() : await();
     }
 
-    /// Adds new standbys before the absent ones are removed. In the other order, commits would wait for fewer standbys
-    /// in between, or for none.
+    /// Adds new standbys before the absent ones are removed. In the other order, commits would wait
+    /// for fewer standbys in between, or for none.
     private @Nullable SyncStep addStandbysFirst() {
         SortedSet<MemberName> all = running.members();
         long present = all.stream().filter(candidates.active()::contains).count();
@@ -108,14 +108,16 @@ public record QuorumSteps(
         };
     }
 
-    /// Returns a safe write of the `/sync` key toward the wanted state; null if there is none. Commits from before the
-    /// last change of the setting were acknowledged under different rules. Until the standbys have confirmed, the
-    /// quorum must be large enough to cover those commits too.
+    /// Returns a safe write of the `/sync` key toward the wanted state; null if there is none.
+    /// Commits from before the last change of the setting were acknowledged under different rules.
+    /// Until the standbys have confirmed, the quorum must be large enough to cover those commits
+    /// too.
     private @Nullable SyncStep safeKeyWrite(SyncState wanted) {
         int least =
                 QuorumPlanner.leastQuorum(me, key, wanted.standbys(), candidates.memory().ready());
         int quorum = Math.max(wanted.quorum(), least);
-        // Avoid a temporary quorum that is larger than the final one, because an election would need more surviving
+        // Avoid a temporary quorum that is larger than the final one, because an election would
+        // need more surviving
         // members.
         int size = wanted.standbys().size();
         int number = Math.min(mode.wanted(), candidates.active().size());

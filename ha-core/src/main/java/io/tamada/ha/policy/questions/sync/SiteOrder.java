@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Orders and filters the standbys of a primary by `synchronous_cross_site`. Within a site they keep their order.
-/// Whether a standby can be promoted matters more than its site, because there is no failover without such a standby.
+/// Orders and filters the standbys of a primary by `synchronous_cross_site`. Within a site they
+/// keep their order. Whether a standby can be promoted matters more than its site, because there is
+/// no failover without such a standby.
 ///
 /// @param own the primary's site; null for none
 public record SiteOrder(CrossSiteMode mode, @Nullable String own) {

@@ -39,13 +39,18 @@ import org.jspecify.annotations.Nullable;
 public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMemory memory) {
 
     public static SyncCandidates of(
-            DecisionInput k, ClusterView view, LocalPostgres.Primary p, boolean quorum, int wanted) {
+            DecisionInput k,
+            ClusterView view,
+            LocalPostgres.Primary p,
+            boolean quorum,
+            int wanted) {
         SiteOrder sites = SiteOrder.of(k);
         Stalls stalls = k.memory().replication().stalls();
         List<StandbyRow> rows = new ArrayList<>(stalls.ordered(eligible(k, view, p)));
         rows.sort(Comparator.comparing(row -> !isNextLeader(k, row)));
         List<StandbyRow> unreported = acknowledgingWithoutReport(k, view, p);
-        // A quorum includes more standbys than wanted only if they can be promoted. Any of them may acknowledge a
+        // A quorum includes more standbys than wanted only if they can be promoted. Any of them may
+        // acknowledge a
         // commit, so the additional ones must also be in a preferred site.
 
         Set<MemberName> active = new TreeSet<>();
@@ -79,8 +84,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         return new SyncCandidates(active, confirmed, memory);
     }
 
-    /// Whether this standby is the candidate of a switchover and has caught up. It is then chosen first; before that,
-    /// commits would wait for it.
+    /// Whether this standby is the candidate of a switchover and has caught up. It is then chosen
+    /// first; before that, commits would wait for it.
     private static boolean isNextLeader(DecisionInput k, StandbyRow row) {
         RequestState.Pending pending = k.memory().requests().pending();
         RequestState.Joining joining = pending == null ? null : pending.joining();
@@ -98,7 +103,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         return SiteOrder.of(k).apply(withinLag(k, p, rows(k, view, p)));
     }
 
-    private static List<StandbyRow> rows(DecisionInput k, ClusterView view, LocalPostgres.Primary p) {
+    private static List<StandbyRow> rows(
+            DecisionInput k, ClusterView view, LocalPostgres.Primary p) {
         Map<String, MemberStatus> byName = new HashMap<>();
         for (MemberStatus m : view.members().values()) {
             byName.put(m.name().value().toLowerCase(Locale.ROOT), m);
@@ -129,9 +135,9 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         return sorted(rows);
     }
 
-    /// Whether the member has diverged from this primary. Such a standby keeps connecting until its agent removes the
-    /// upstream, and is `streaming` for a moment each time. Only a member that publishes a lineage is known to publish
-    /// its timeline and position together.
+    /// Whether the member has diverged from this primary. Such a standby keeps connecting until its
+    /// agent removes the upstream, and is `streaming` for a moment each time. Only a member that
+    /// publishes a lineage is known to publish its timeline and position together.
     private static boolean hasDiverged(LocalPostgres.Primary p, MemberStatus member) {
         Lsn end = member.replayed() != null ? member.replayed() : member.position();
         return end != null
@@ -170,8 +176,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         return rows;
     }
 
-    /// Whether the standby is about to switch from this primary to its `replicatefrom` member, which it does once that
-    /// member receives this primary's WAL.
+    /// Whether the standby is about to switch from this primary to its `replicatefrom` member,
+    /// which it does once that member receives this primary's WAL.
     private static boolean isAboutToCascade(
             ClusterView view, StandbyRow row, Set<MemberName> streaming) {
         MemberName relay = Upstreams.replicateFromMember(view, row.name(), row.tags());
@@ -188,8 +194,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         };
     }
 
-    /// Sorts the standbys, best first. Current synchronous standbys come first unless others have a higher priority.
-    /// Members that cannot be promoted come last.
+    /// Sorts the standbys, best first. Current synchronous standbys come first unless others have a
+    /// higher priority. Members that cannot be promoted come last.
     private static List<StandbyRow> sorted(Map<MemberName, StandbyRow> rows) {
         Comparator<StandbyRow> best =
                 Comparator.comparingInt((StandbyRow row) -> row.tags().syncPriority())
@@ -204,8 +210,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
                 .toList();
     }
 
-    /// Removes the standbys that lag by more than `maximum_lag_on_syncnode`. Lag is measured against the most advanced
-    /// standby, or against the primary if there is only one.
+    /// Removes the standbys that lag by more than `maximum_lag_on_syncnode`. Lag is measured
+    /// against the most advanced standby, or against the primary if there is only one.
     private static List<StandbyRow> withinLag(
             DecisionInput k, LocalPostgres.Primary p, List<StandbyRow> rows) {
         long limit = k.seen().settings().maximumLagOnSyncnode();
@@ -219,8 +225,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
 
     // ---- confirmations
 
-    /// Updates the set of ready standbys. A standby is ready once it has all WAL that existed when the setting last
-    /// changed. Every later commit was acknowledged under the current setting.
+    /// Updates the set of ready standbys. A standby is ready once it has all WAL that existed when
+    /// the setting last changed. Every later commit was acknowledged under the current setting.
     private static SyncMemory updatedMemory(
             DecisionInput k,
             ClusterView view,

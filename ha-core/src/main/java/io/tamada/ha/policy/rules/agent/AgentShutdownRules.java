@@ -37,7 +37,8 @@ public record AgentShutdownRules(DecisionContext d, @Nullable ClusterView view) 
                     ? stopping(stop)
                     : cancelled
                             ? d.holdFor(VERY_SOON, Rule.LEAVE_WAITS_FOR_TASK, task.title())
-                            : d.withMessage(new Decision.Cancel(Rule.LEAVE_CANCELS_TASK), task.title());
+                            : d.withMessage(
+                                    new Decision.Cancel(Rule.LEAVE_CANCELS_TASK), task.title());
         }
         if (d.seen.postgres().isUp()) {
             return stop();
@@ -55,7 +56,8 @@ public record AgentShutdownRules(DecisionContext d, @Nullable ClusterView view) 
         if (syncRemoval != null) {
             return syncRemoval;
         }
-        // Force is used only if the stop failed. After a successful stop, the server still appears to run only because
+        // Force is used only if the stop failed. After a successful stop, the server still appears
+        // to run only because
         // it was probed just before it exited.
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.Stop _, TaskResult result)
                 && !result.succeeded()

@@ -30,10 +30,12 @@ public final class CommonRules {
 
     private CommonRules() {}
 
-    /// Applies the dynamic configuration if it has changed, even while the server is down. The next clone or start uses
-    /// the new configuration, so a setting that prevents startup can be corrected.
+    /// Applies the dynamic configuration if it has changed, even while the server is down. The next
+    /// clone or start uses the new configuration, so a setting that prevents startup can be
+    /// corrected.
     public static @Nullable Decision configure(DecisionContext d) {
-        if (d.seen.settings().equals(d.memory.agent.configured()) || !d.hasNotFired(Rule.CONFIGURE)) {
+        if (d.seen.settings().equals(d.memory.agent.configured())
+                || !d.hasNotFired(Rule.CONFIGURE)) {
             return null;
         }
         d.memory.agent = d.memory.agent.withConfigured(d.seen.settings());
@@ -72,7 +74,8 @@ public final class CommonRules {
                     return slot == null
                             || slot.lost()
                             || slot.position() == null
-                            || !SlotComparison.matchesDefinition(wanted.getValue().definition(), slot);
+                            || !SlotComparison.matchesDefinition(
+                                    wanted.getValue().definition(), slot);
                 });
         SlotPlan plan = new SlotPlan(existing, full.ignored(), true, false);
         return SlotComparison.isSatisfied(plan, server.slots(), false)
@@ -92,7 +95,8 @@ public final class CommonRules {
         SlotPlan wanted = d.seen.settings().useSlots() ? planner.plan() : planner.noSlots();
         SlotPlan plan = keepUnknown ? wanted.keepingUnknown() : wanted;
         boolean standby = d.seen.postgres() instanceof LocalPostgres.Standby;
-        // Slots that Patroni or an earlier release created may already match the plan, but must still be recorded as
+        // Slots that Patroni or an earlier release created may already match the plan, but must
+        // still be recorded as
         // managed.
         SlotRecord record = d.seen.facts().slotRecord();
         boolean recorded = record == null || record.planned(plan).equals(record);
@@ -106,8 +110,8 @@ public final class CommonRules {
                 new PostgresOrder.SyncSlots(onlyNeedsAdvance ? plan.keepingUnknown() : plan));
     }
 
-    /// Turns a shutdown that was started outside the agent into a fast shutdown. A smart shutdown waits for the last
-    /// client while it rejects new ones.
+    /// Turns a shutdown that was started outside the agent into a fast shutdown. A smart shutdown
+    /// waits for the last client while it rejects new ones.
     ///
     /// @return null unless such a shutdown has lasted too long
     public static @Nullable Decision completeShutdown(DecisionContext d) {

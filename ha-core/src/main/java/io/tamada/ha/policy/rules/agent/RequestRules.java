@@ -208,12 +208,14 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         }
         PostgresTask copy = new PostgresTask.Reinitialize(source, fromLeader);
         Decision syncRemoval = SyncStandbyRelease.beforeReplacement(d, view);
-        return syncRemoval != null ? syncRemoval : d.withMessage(new Decision.Begin(Rule.REINITIALIZE, copy, id));
+        return syncRemoval != null
+                ? syncRemoval
+                : d.withMessage(new Decision.Begin(Rule.REINITIALIZE, copy, id));
     }
 
-    /// Returns the source for a reinitialization while there is no leader. A standby cluster may have no member that
-    /// can be the leader, but it can be copied from its remote source. Data that can still be started is kept, because
-    /// that source may be lost.
+    /// Returns the source for a reinitialization while there is no leader. A standby cluster may
+    /// have no member that can be the leader, but it can be copied from its remote source. Data
+    /// that can still be started is kept, because that source may be lost.
     private Upstream sourceWithoutLeader() {
         boolean unusable =
                 d.seen.postgres() instanceof LocalPostgres.NoData

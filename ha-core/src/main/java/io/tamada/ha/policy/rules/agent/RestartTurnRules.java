@@ -16,8 +16,8 @@ public final class RestartTurnRules {
 
     private RestartTurnRules() {}
 
-    /// Restarts this standby when it is its turn. As for a requested restart, it is first removed from the synchronous
-    /// standbys.
+    /// Restarts this standby when it is its turn. As for a requested restart, it is first removed
+    /// from the synchronous standbys.
     ///
     /// @return null while the member waits for its turn
     public static @Nullable Decision restartInTurn(
@@ -32,9 +32,11 @@ public final class RestartTurnRules {
                         ? ahead.isEmpty()
                         : ahead.stream().allMatch(m -> m.name().compareTo(d.me()) > 0);
         d.memory.requests =
-                d.memory.requests.withRestartTurn(claims ? new RestartTurn(d.seen.now(), false) : null);
+                d.memory.requests.withRestartTurn(
+                        claims ? new RestartTurn(d.seen.now(), false) : null);
         if (!ahead.isEmpty()) {
-            // If the other claims are about to be withdrawn, this member stays out of the synchronous standbys.
+            // If the other claims are about to be withdrawn, this member stays out of the
+            // synchronous standbys.
             // Otherwise the leader would list it again just as it stops.
             if (!claims || !ahead.stream().allMatch(MemberStatus::isRunning)) {
                 d.memory.requests = d.memory.requests.withSyncRemovalRequested(d.seen, false);

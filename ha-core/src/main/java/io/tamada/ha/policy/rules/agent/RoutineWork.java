@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// configuration, replication slots and the stream of a standby cluster.
 public final class RoutineWork {
 
-    /// No routine work is done during a wait shorter than this. Such a wait is part of a failover, which must not be
-    /// delayed.
+    /// No routine work is done during a wait shorter than this. Such a wait is part of a failover,
+    /// which must not be delayed.
     private static final Duration WAIT_MIN = Duration.ofMillis(500);
 
     /// A normal election completes within this time.
@@ -59,7 +59,9 @@ public final class RoutineWork {
             return null;
         }
         if (d.seen.postgres().running() == null) {
-            return ConnectionFailures.mayNeedOtherSettings(d.seen) ? CommonRules.configure(d) : null;
+            return ConnectionFailures.mayNeedOtherSettings(d.seen)
+                    ? CommonRules.configure(d)
+                    : null;
         }
         if (situation instanceof Situation.DcsUnreachable && hasTime(d, hold)) {
             return withoutDcs(d);
@@ -69,8 +71,8 @@ public final class RoutineWork {
                 : null;
     }
 
-    /// Whether the settings are current enough to apply. Just after startup the DCS may only be slow to start, and its
-    /// configuration may be newer than the local copy.
+    /// Whether the settings are current enough to apply. Just after startup the DCS may only be
+    /// slow to start, and its configuration may be newer than the local copy.
     private static boolean hasSettings(DecisionContext d) {
 
         return d.seen.view() != null
@@ -82,7 +84,11 @@ public final class RoutineWork {
         return !d.seen.isWritable()
                 || !d.permits(Rule.STOP_BEFORE_EDGE)
                 || hold.rule() == Rule.LEADS_BY_CONSENT
-                || d.writeTimeLeft().compareTo(LeaseMargins.stop(d.effectiveTtl()).plus(MAX_OPERATION_TIME)) > 0;
+                || d.writeTimeLeft()
+                                .compareTo(
+                                        LeaseMargins.stop(d.effectiveTtl())
+                                                .plus(MAX_OPERATION_TIME))
+                        > 0;
     }
 
     private static @Nullable Decision withoutDcs(DecisionContext d) {
@@ -111,7 +117,9 @@ public final class RoutineWork {
                 && d.seen.postgres() instanceof LocalPostgres.Standby standby) {
             Upstream wanted = Upstreams.wanted(d, view, null);
             Decision follow =
-                    !wanted.equals(standby.upstream()) ? FollowerRules.changeUpstream(d, wanted) : null;
+                    !wanted.equals(standby.upstream())
+                            ? FollowerRules.changeUpstream(d, wanted)
+                            : null;
             if (follow != null) {
                 return follow;
             }
@@ -119,7 +127,8 @@ public final class RoutineWork {
         return d.firstIfAny(
                 () -> RecoveryConflicts.endForElection(d, view),
                 () -> CommonRules.configureUntilDone(d),
-                // Unknown slots are kept for one ttl, because the keys of other members may have expired together with
+                // Unknown slots are kept for one ttl, because the keys of other members may have
+                // expired together with
                 // the leader key.
                 () -> CommonRules.slots(d, view, !d.raceHasLasted(d.ttl())));
     }

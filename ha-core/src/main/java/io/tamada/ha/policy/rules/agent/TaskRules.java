@@ -54,7 +54,8 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
                 var busy =
                         new Refused(
                                 OperatorRequest.Reason.BUSY, task.title() + " already in progress");
-                return d.withMessage(new Decision.Answer(Rule.BUSY_WITH_ANOTHER, pending.id(), busy));
+                return d.withMessage(
+                        new Decision.Answer(Rule.BUSY_WITH_ANOTHER, pending.id(), busy));
             }
         }
         return null;
@@ -64,7 +65,8 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
     /// source has left the cluster, because it may be idle while the source writes a checkpoint.
     private @Nullable Decision cancelStalled() {
         Duration unmeasured = d.seen.lease() != null ? elapsed : Duration.ZERO;
-        if (d.seen.isTaskCancelled() || d.timeWithoutProgress(unmeasured).compareTo(d.startTimeout()) <= 0) {
+        if (d.seen.isTaskCancelled()
+                || d.timeWithoutProgress(unmeasured).compareTo(d.startTimeout()) <= 0) {
             return null;
         }
         if (task instanceof PostgresTask.CrashRecovery) {
@@ -95,7 +97,8 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
             return d.withMessage(new Decision.Fence(Rule.HAND_OVER_STORAGE), storage.problem());
         }
         if (task instanceof PostgresTask.Promote) {
-            // In maintenance mode the request is not cleared yet, because only the request permits another attempt if
+            // In maintenance mode the request is not cleared yet, because only the request permits
+            // another attempt if
             // the promotion fails.
             return d.first(
                     () -> d.paused() ? null : LeaderRules.clearWonRequest(d, view),
@@ -129,7 +132,8 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
                 || !d.hasNotFired(Rule.RELEASE_EARLY)) {
             return null;
         }
-        return switch (SuccessionRules.findWithShutdownCheckpoint(d, view, d.memory.steppingDown, shutdown)) {
+        return switch (SuccessionRules.findWithShutdownCheckpoint(
+                d, view, d.memory.steppingDown, shutdown)) {
             case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
             case SuccessionRules.SuccessorSearch.Yes _ ->
                     Demotion.release(d, Rule.RELEASE_EARLY, shutdown.publish());

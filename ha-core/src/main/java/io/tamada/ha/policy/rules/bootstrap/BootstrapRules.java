@@ -92,8 +92,8 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
         return claim != null ? claim : d.holdFor(SOON, Rule.WAIT_FOR_BOOTSTRAP);
     }
 
-    /// Deletes the initialize key of an abandoned bootstrap, after no member has worked on it for one ttl. The key does
-    /// not expire when its owner fails.
+    /// Deletes the initialize key of an abandoned bootstrap, after no member has worked on it for
+    /// one ttl. The key does not expire when its owner fails.
     private @Nullable Decision deleteAbandonedInitializeKey() {
         boolean idle =
                 view.isLeaderless()
@@ -191,8 +191,9 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
         return d.holdFor(SOON, Rule.BOOTSTRAP_TELL_AGAIN);
     }
 
-    /// Returns the precondition for writing the system identifier to the initialize key. Two members can bootstrap at
-    /// the same time if the first was presumed dead, and the first to finish sets the identifier.
+    /// Returns the precondition for writing the system identifier to the initialize key. Two
+    /// members can bootstrap at the same time if the first was presumed dead, and the first to
+    /// finish sets the identifier.
     static Precondition unlessFinishedElsewhere(ClusterView view) {
 
         return switch (view.initialization()) {
@@ -208,7 +209,8 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
 
         SystemId mine = d.seen.postgres().systemId();
         SystemId theirs = view.systemId();
-        return d.anotherMemberLeads(view) || (mine != null && theirs != null && !mine.equals(theirs));
+        return d.anotherMemberLeads(view)
+                || (mine != null && theirs != null && !mine.equals(theirs));
     }
 
     private Decision failed() {

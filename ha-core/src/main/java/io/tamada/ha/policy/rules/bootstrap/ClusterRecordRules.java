@@ -15,8 +15,8 @@ import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.election.Candidates;
-import io.tamada.ha.policy.questions.election.FailoverRequests;
 import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
+import io.tamada.ha.policy.questions.election.FailoverRequests;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.agent.CommonRules;
@@ -29,9 +29,10 @@ import java.util.Collection;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Rules that guard against an outdated DCS. A member requests the cluster records of the members that it remembers if
-/// it has seen no live leader since its start, or if the DCS contradicts its own record. It does so before it writes
-/// the initialize key, recovers or is promoted, and uses the newest record.
+/// Rules that guard against an outdated DCS. A member requests the cluster records of the members
+/// that it remembers if it has seen no live leader since its start, or if the DCS contradicts its
+/// own record. It does so before it writes the initialize key, recovers or is promoted, and uses
+/// the newest record.
 record ClusterRecordRules(DecisionContext d, ClusterView view) {
 
     private static final Duration SOON = Duration.ofSeconds(1);
@@ -48,8 +49,8 @@ record ClusterRecordRules(DecisionContext d, ClusterView view) {
                 () -> applies && leaderless ? checkOtherDcs(writable) : null);
     }
 
-    /// Checks whether the cluster has a leader in another DCS. A manual failover to this member skips the check,
-    /// because the operator has decided to ignore the other members.
+    /// Checks whether the cluster has a leader in another DCS. A manual failover to this member
+    /// skips the check, because the operator has decided to ignore the other members.
     private @Nullable Decision checkOtherDcs(boolean writable) {
         if (writable) {
             return record().contradicts(view) ? checkRunningPrimary() : null;
@@ -69,11 +70,12 @@ record ClusterRecordRules(DecisionContext d, ClusterView view) {
         Set<Peer> peers = Set.copyOf(ClusterRecordCheck.peersToAsk(d));
         return peers.isEmpty() || !d.hasNotFired(Rule.ASK_RECORDS)
                 ? null
-                : d.withMessage(new Decision.AskRecords(Rule.ASK_RECORDS, peers), Decision.namesOf(peers));
+                : d.withMessage(
+                        new Decision.AskRecords(Rule.ASK_RECORDS, peers), Decision.namesOf(peers));
     }
 
-    /// Replaces an outdated configuration in the DCS. Any member that has the newer configuration writes it, because
-    /// the leader may lack it.
+    /// Replaces an outdated configuration in the DCS. Any member that has the newer configuration
+    /// writes it, because the leader may lack it.
     private @Nullable Decision replaceOldConfig() {
         Versioned<ConfigDocument> stored = view.config();
         return stored != null
@@ -86,8 +88,9 @@ record ClusterRecordRules(DecisionContext d, ClusterView view) {
                 : null;
     }
 
-    /// Fences a running primary if another member accepts writes, or if this member may be partitioned off. Members
-    /// that had already left the cluster are not queried, because a running primary has no time to wait for them.
+    /// Fences a running primary if another member accepts writes, or if this member may be
+    /// partitioned off. Members that had already left the cluster are not queried, because a
+    /// running primary has no time to wait for them.
     private @Nullable Decision checkRunningPrimary() {
         ClusterView before = d.memory.cluster.lastHealthy();
         Collection<Peer> peers =
@@ -115,12 +118,15 @@ record ClusterRecordRules(DecisionContext d, ClusterView view) {
                         ? d.withMessage(
                                 new Decision.AskUpstream(Rule.ASK_UPSTREAM, upstream),
                                 upstream.name())
-                        : d.queryRemainingPeers(Rule.ASK_MEMBERS, Candidates.recordedPeers(d).values());
+                        : d.queryRemainingPeers(
+                                Rule.ASK_MEMBERS, Candidates.recordedPeers(d).values());
         if (question != null) {
             return question;
         }
         Upstream.Member source =
-                upstream != null && ClusterRecordCheck.servesElsewhere(d, upstream) ? upstream : null;
+                upstream != null && ClusterRecordCheck.servesElsewhere(d, upstream)
+                        ? upstream
+                        : null;
         MemberName found = leaderElsewhere();
         MemberName leader = found == null && source != null ? source.name() : found;
         Set<MemberName> elsewhere = ClusterRecordCheck.inOtherDcs(d);
@@ -148,8 +154,8 @@ record ClusterRecordRules(DecisionContext d, ClusterView view) {
                 .orElse(null);
     }
 
-    /// Waits while this standby streams from a server that is not in this DCS. The stream shows that the server still
-    /// runs, even if its agent does not.
+    /// Waits while this standby streams from a server that is not in this DCS. The stream shows
+    /// that the server still runs, even if its agent does not.
     private @Nullable Decision streamsFromElsewhere() {
         return d.memory.cluster.lastHealthy() == null
                         && d.seen.postgres() instanceof LocalPostgres.Standby standby
@@ -160,8 +166,9 @@ record ClusterRecordRules(DecisionContext d, ClusterView view) {
                 : null;
     }
 
-    /// Resumes streaming from the server in the standby's own `primary_conninfo`, because commits may be waiting for
-    /// it. The timelines are compared first, because a diverged standby could confirm commits that it lacks.
+    /// Resumes streaming from the server in the standby's own `primary_conninfo`, because commits
+    /// may be waiting for it. The timelines are compared first, because a diverged standby could
+    /// confirm commits that it lacks.
     private @Nullable Decision keepStreaming(Upstream source) {
         Upstream present =
                 switch (d.seen.postgres()) {
@@ -182,7 +189,8 @@ record ClusterRecordRules(DecisionContext d, ClusterView view) {
         return d.seen.postgres().isUp() ? FollowerRules.changeUpstream(d, source) : start(source);
     }
 
-    /// Starts a stopped standby. The data of a former primary is not started, because it may need a rewind first.
+    /// Starts a stopped standby. The data of a former primary is not started, because it may need a
+    /// rewind first.
     private @Nullable Decision start(Upstream from) {
         if (d.seen.postgres().isUp() || d.seen.hasPrimaryData()) {
             return null;

@@ -21,17 +21,21 @@ public record IdentityRules(DecisionContext d, ClusterView view) {
     public @Nullable Decision decide() {
         SystemId local = d.seen.postgres().systemId();
         if (local == null) {
-            return d.seen.postgres() instanceof LocalPostgres.Stopped ? unreadableControlFile() : null;
+            return d.seen.postgres() instanceof LocalPostgres.Stopped
+                    ? unreadableControlFile()
+                    : null;
         }
         SystemId cluster = view.systemId();
         if (cluster == null) {
             return claimCluster(local);
         }
-        return cluster.equals(local) ? new ClusterRecordRules(d, view).decide() : dataOfAnotherCluster(local, cluster);
+        return cluster.equals(local)
+                ? new ClusterRecordRules(d, view).decide()
+                : dataOfAnotherCluster(local, cluster);
     }
 
-    /// Handles a control file that cannot be read. Unless a host fault explains that, the file is damaged and another
-    /// member must become the leader.
+    /// Handles a control file that cannot be read. Unless a host fault explains that, the file is
+    /// damaged and another member must become the leader.
     private Decision unreadableControlFile() {
         HostFault fault = d.seen.hostFault();
         if (fault != null) {
@@ -59,9 +63,10 @@ public record IdentityRules(DecisionContext d, ClusterView view) {
         return d.mayRelease(Rule.FOREIGN_LEADER) ? d.release(Rule.FOREIGN_LEADER, null) : null;
     }
 
-    /// Writes the local system identifier to a DCS that has none. The agent on the primary must start first, because a
-    /// standby that claimed the cluster could elect itself while the primary is running. This does not apply to a
-    /// standby that this agent started, which has no unmanaged primary.
+    /// Writes the local system identifier to a DCS that has none. The agent on the primary must
+    /// start first, because a standby that claimed the cluster could elect itself while the primary
+    /// is running. This does not apply to a standby that this agent started, which has no unmanaged
+    /// primary.
     private @Nullable Decision claimCluster(SystemId local) {
         boolean standby = d.seen.postgres() instanceof LocalPostgres.Standby;
         boolean wasAlreadyRunning =

@@ -14,10 +14,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps members from bootstrapping a new cluster while another member is configured to restore it from a backup.
+/// Keeps members from bootstrapping a new cluster while another member is configured to restore it
+/// from a backup.
 ///
-/// Such a member publishes that in its member key. With an embedded DCS it can write the key only once the other nodes
-/// run, so they first wait for the keys of all their partners.
+/// Such a member publishes that in its member key. With an embedded DCS it can write the key only
+/// once the other nodes run, so they first wait for the keys of all their partners.
 public final class RestoreWaitRules {
 
     private static final Duration SOON = Duration.ofSeconds(1);
@@ -36,7 +37,8 @@ public final class RestoreWaitRules {
                 || d.standbyCluster()) {
             return null;
         }
-        // The partners are also checked during another member's bootstrap, so that nobody waits for that member if it
+        // The partners are also checked during another member's bootstrap, so that nobody waits for
+        // that member if it
         // fails and exits.
         List<String> absent = List.of();
         if (!d.memory.bootstrap.founders().complete()) {
@@ -63,6 +65,7 @@ public final class RestoreWaitRules {
         }
         return absent.isEmpty()
                 ? null
-                : d.holdFor(PARTNER_POLL_INTERVAL, Rule.WAIT_FOR_PARTNERS, String.join(", ", absent));
+                : d.holdFor(
+                        PARTNER_POLL_INTERVAL, Rule.WAIT_FOR_PARTNERS, String.join(", ", absent));
     }
 }

@@ -15,18 +15,18 @@ import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
 import io.tamada.ha.policy.questions.election.FailoverRequests;
 import io.tamada.ha.policy.questions.election.FailsafeMembers;
 import io.tamada.ha.policy.questions.election.TimelineOrigins;
-import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.recovery.ConnectionFailures;
 import io.tamada.ha.policy.questions.recovery.StorageFaults;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.leader.SwitchoverRules;
 import io.tamada.ha.policy.rules.lease.Demotion;
-import io.tamada.ha.policy.rules.lease.VanishedLease;
 import io.tamada.ha.policy.rules.lease.FailsafeVotes;
+import io.tamada.ha.policy.rules.lease.VanishedLease;
 import io.tamada.ha.policy.state.StandbyState;
 import java.time.Duration;
 import java.util.Collection;
@@ -41,7 +41,8 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
 
     public Decision decide() {
         d.memory.election =
-                d.memory.election.withRaceStart(d.seen.holdsSince(d.memory.election.sinceNanos(), true));
+                d.memory.election.withRaceStart(
+                        d.seen.holdsSince(d.memory.election.sinceNanos(), true));
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary _ -> primary();
             case LocalPostgres.Unresponsive u
@@ -119,16 +120,16 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
                 new LeaderRace(d, view, standby, request)::decide);
     }
 
-    /// Whether this member may have been the standby leader. Its upstream alone does not show that, because members
-    /// that cannot be the leader also follow the remote source while there is none.
+    /// Whether this member may have been the standby leader. Its upstream alone does not show that,
+    /// because members that cannot be the leader also follow the remote source while there is none.
     private boolean mayHaveLed(ClusterView view) {
         MemberName former = FailoverRequests.formerLeader(d, view);
         return !d.seen.me().tags().noFailover() && (former == null || former.equals(d.me()));
     }
 
-    /// Whether the server is already configured as the leader of a standby cluster, so that acquiring the lease changes
-    /// nothing in PostgreSQL. An agent that has just started knows only the upstream address in the recovery
-    /// configuration.
+    /// Whether the server is already configured as the leader of a standby cluster, so that
+    /// acquiring the lease changes nothing in PostgreSQL. An agent that has just started knows only
+    /// the upstream address in the recovery configuration.
     private boolean followsSource(LocalPostgres.Standby standby) {
         StandbyCluster source = d.seen.settings().standbyCluster();
         if (source == null || d.seen.me().tags().noStream()) {
@@ -142,7 +143,8 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
     }
 
     /// Checks the conditions that exclude this member regardless of the other members.
-    private @Nullable Decision skipRaceIfIneligible(ClusterView view, @Nullable FailoverRequest request) {
+    private @Nullable Decision skipRaceIfIneligible(
+            ClusterView view, @Nullable FailoverRequest request) {
         boolean isRequestedCandidate = request != null && d.me().equals(request.target());
         if (d.memory.election.isBackingOffAt(d.seen.now())) {
             return d.holdFor(SOON, Rule.RACE_AFTER_FAILED_PROMOTE);
@@ -152,7 +154,8 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
             return consentWait;
         }
         if (d.paused()) {
-            boolean mayLead = isRequestedCandidate || FailoverRequests.hasHandedOver(d, view, request);
+            boolean mayLead =
+                    isRequestedCandidate || FailoverRequests.hasHandedOver(d, view, request);
             return mayLead && !d.seen.me().tags().noFailover()
                     ? null
                     : d.hold(Rule.NO_RACE_IN_PAUSE);
@@ -184,9 +187,9 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         return null;
     }
 
-    /// Keeps a member outside the failsafe list out of the race, because it cannot know whether a primary is running by
-    /// failsafe consent. It may be the only candidate, so it joins after the listed members have had one ttl to take
-    /// over, provided that all of them respond as standbys.
+    /// Keeps a member outside the failsafe list out of the race, because it cannot know whether a
+    /// primary is running by failsafe consent. It may be the only candidate, so it joins after the
+    /// listed members have had one ttl to take over, provided that all of them respond as standbys.
     private @Nullable Decision waitIfNotInFailsafeList(ClusterView view) {
         Eligibility rules = Candidates.eligibility(d, view);
         if (!rules.isOutOfFailsafe(d.me())) {
@@ -210,9 +213,10 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
                                 : d.hold(Rule.NOT_IN_FAILSAFE));
     }
 
-    /// Keeps this member out of the race while consent that it gave before an agent restart may still be valid. The
-    /// agent does not store failsafe consent, so for one ttl after startup it assumes that it gave some, unless every
-    /// member that could have requested it responds as a standby. In quorum failsafe mode the votes cover this case.
+    /// Keeps this member out of the race while consent that it gave before an agent restart may
+    /// still be valid. The agent does not store failsafe consent, so for one ttl after startup it
+    /// assumes that it gave some, unless every member that could have requested it responds as a
+    /// standby. In quorum failsafe mode the votes cover this case.
     private @Nullable Decision waitForConsentBeforeRestart(ClusterView view) {
 
         if (d.seen.settings().failsafe() == FailsafeMode.OFF
@@ -230,8 +234,8 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
                                 : d.holdFor(SOON, Rule.PROMISE_MAY_RUN));
     }
 
-    /// Implements `primary_race_backoff`: the race is postponed while WAL still arrives, because the primary is then
-    /// alive. The standby waits one `loop_wait` for new WAL.
+    /// Implements `primary_race_backoff`: the race is postponed while WAL still arrives, because
+    /// the primary is then alive. The standby waits one `loop_wait` for new WAL.
     private @Nullable Decision backoff(
             LocalPostgres.Standby standby, @Nullable FailoverRequest request) {
         Duration backoff = d.seen.settings().primaryRaceBackoff();

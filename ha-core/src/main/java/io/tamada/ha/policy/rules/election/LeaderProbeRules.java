@@ -31,7 +31,8 @@ public final class LeaderProbeRules {
             return null;
         }
         Peer leader = Candidates.allKnownPeers(d, view).get(last.holder());
-        Decision request = leader == null ? null : d.queryRemainingPeers(Rule.PROBE_LEADER, List.of(leader));
+        Decision request =
+                leader == null ? null : d.queryRemainingPeers(Rule.PROBE_LEADER, List.of(leader));
         long now = d.seen.now();
         LeaderProbe pending = d.memory.cluster.leaderProbe();
         if (request != null) {
@@ -39,10 +40,12 @@ public final class LeaderProbeRules {
                     d.memory.cluster.withLeaderProbe(
                             new LeaderProbe(last.holder(), now, last.firstSeenNanos(), false));
         } else {
-            long sent = pending == null || d.hasNotFired(Rule.PROBE_LEADER) ? now : pending.sentNanos();
+            long sent =
+                    pending == null || d.hasNotFired(Rule.PROBE_LEADER) ? now : pending.sentNanos();
             boolean unreachable = d.answerOf(last.holder()) instanceof PeerAnswer.Silent;
             d.memory.cluster =
-                    d.memory.cluster.withLeaderProbe(new LeaderProbe(last.holder(), sent, now, unreachable));
+                    d.memory.cluster.withLeaderProbe(
+                            new LeaderProbe(last.holder(), sent, now, unreachable));
         }
         return request;
     }
@@ -53,8 +56,9 @@ public final class LeaderProbeRules {
         return left != null && left.isPositive() ? Durations.shorter(wait, left) : wait;
     }
 
-    /// Shortens the wait after a failed read of the DCS, for as long as the leader's lease lasts. If the leader's host
-    /// also ran the DCS leader, the probe becomes due while the DCS holds its own election.
+    /// Shortens the wait after a failed read of the DCS, for as long as the leader's lease lasts.
+    /// If the leader's host also ran the DCS leader, the probe becomes due while the DCS holds its
+    /// own election.
     public static Duration shortenWaitWithoutDcs(DecisionContext d, Duration wait) {
         Heartbeat last = d.memory.cluster.heartbeat();
         Duration left = dueIn(d);
@@ -63,8 +67,8 @@ public final class LeaderProbeRules {
                 : Durations.shorter(wait, left.isPositive() ? left : EXPIRY_MARGIN);
     }
 
-    /// Returns the time until the next probe; null if the leader publishes no renewals, or has responded since its last
-    /// one.
+    /// Returns the time until the next probe; null if the leader publishes no renewals, or has
+    /// responded since its last one.
     private static @Nullable Duration dueIn(DecisionContext d) {
         Heartbeat last = d.memory.cluster.heartbeat();
         LeaderProbe earlier = d.memory.cluster.leaderProbe();

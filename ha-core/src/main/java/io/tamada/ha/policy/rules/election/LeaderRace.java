@@ -19,13 +19,13 @@ import io.tamada.ha.policy.ElectionJournalKeys;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.Handover;
 import io.tamada.ha.policy.questions.election.Ballot;
-import io.tamada.ha.policy.questions.election.TimelineBranches;
 import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
 import io.tamada.ha.policy.questions.election.Contender;
+import io.tamada.ha.policy.questions.election.ElectionConditions;
 import io.tamada.ha.policy.questions.election.FailoverRequests;
 import io.tamada.ha.policy.questions.election.LivePeers;
-import io.tamada.ha.policy.questions.election.ElectionConditions;
-import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
+import io.tamada.ha.policy.questions.election.TimelineBranches;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.election.Veto;
 import io.tamada.ha.policy.questions.recovery.LocalProblems;
@@ -197,9 +197,11 @@ record LeaderRace(
         }
         // The leader was lost before it had made the candidate synchronous.
         if (request instanceof FailoverRequest.Switchover && !racePeers().contains(peer)) {
-            return d.skipBecause("the requested candidate " + target + " is not a synchronous standby");
+            return d.skipBecause(
+                    "the requested candidate " + target + " is not a synchronous standby");
         }
-        // A candidate without a member key has probably failed, so all peers are queried with it. If their timeouts ran
+        // A candidate without a member key has probably failed, so all peers are queried with it.
+        // If their timeouts ran
         // one after another, this member's own key could expire.
         Set<Peer> asked = new LinkedHashSet<>(List.of(peer));
         if (view.member(target) == null) {
@@ -227,15 +229,19 @@ record LeaderRace(
         return d.skipBecause("the requested candidate " + target + " is not healthy");
     }
 
-    /// Makes the demoted leader wait for another member. It takes over again only if no other member can, or none does
-    /// within one ttl.
-    private @Nullable Decision waitForAnotherMember(Lsn mine, @Nullable MemberName unhealthyCandidate) {
+    /// Makes the demoted leader wait for another member. It takes over again only if no other
+    /// member can, or none does within one ttl.
+    private @Nullable Decision waitForAnotherMember(
+            Lsn mine, @Nullable MemberName unhealthyCandidate) {
         Lsn atLeast = d.standbyCluster() ? null : view.status().optime();
-        return switch (SuccessionRules.findSuccessors(d, view, null, unhealthyCandidate, false, mine, atLeast)) {
+        return switch (SuccessionRules.findSuccessors(
+                d, view, null, unhealthyCandidate, false, mine, atLeast)) {
             case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
-            case SuccessionRules.SuccessorSearch.Yes _ when !FailoverRequests.hasRequestTimedOut(d) ->
+            case SuccessionRules.SuccessorSearch.Yes _
+                    when !FailoverRequests.hasRequestTimedOut(d) ->
                     d.holdFor(SOON, Rule.OTHERS_GO_FIRST);
-            case SuccessionRules.SuccessorSearch.Yes _, SuccessionRules.SuccessorSearch.No _ -> null;
+            case SuccessionRules.SuccessorSearch.Yes _, SuccessionRules.SuccessorSearch.No _ ->
+                    null;
         };
     }
 
@@ -256,7 +262,8 @@ record LeaderRace(
         if (question != null) {
             return question;
         }
-        if (!d.raceHasLasted(RECEIVER_STOP_TIMEOUT) && peers.stream().anyMatch(this::positionMayGrow)) {
+        if (!d.raceHasLasted(RECEIVER_STOP_TIMEOUT)
+                && peers.stream().anyMatch(this::positionMayGrow)) {
             return d.holdFor(VERY_SOON, Rule.POSITIONS_NOT_FINAL);
         }
         MemberName shutDown = shutDown(formerLeader);
@@ -282,15 +289,17 @@ record LeaderRace(
         if (!starting.isEmpty()) {
             return d.holdFor(SOON, Rule.WAIT_FOR_MEMBERS, starting);
         }
-        Set<MemberName> awaited = LivePeers.awaitedInRace(d, view, peers, formerLeader, unknownTimelineMembers);
+        Set<MemberName> awaited =
+                LivePeers.awaitedInRace(d, view, peers, formerLeader, unknownTimelineMembers);
         return awaited.isEmpty()
                 ? acquire(ballot.farAhead())
                 : d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
     }
 
-    /// Returns the ballot of this election. The DCS does not become reachable for all members at the same instant, so
-    /// waits are measured only while this member has reached it. For a member that is not ready, the wait for the old
-    /// lease to expire is included in the ttl that it is given.
+    /// Returns the ballot of this election. The DCS does not become reachable for all members at
+    /// the same instant, so waits are measured only while this member has reached it. For a member
+    /// that is not ready, the wait for the old lease to expire is included in the ttl that it is
+    /// given.
     private Ballot ballot(Collection<Peer> peers) {
         Ballot ballot = ballot(peers, hasWaited(d.ttl()) && d.raceHasLasted(d.ttl()));
         return hasWaited(d.ttl()) && isNotReady(ballot) ? ballot(peers, true) : ballot;
@@ -303,7 +312,8 @@ record LeaderRace(
     private boolean hasWaited(Duration time) {
         Heartbeat last = d.memory.cluster.heartbeat();
         return d.hasLasted(d.memory.agent.dcsSinceNanos(), time)
-                && (d.raceHasLasted(time) || (last != null && d.hasLasted(last.vanishedNanos(), time)));
+                && (d.raceHasLasted(time)
+                        || (last != null && d.hasLasted(last.vanishedNanos(), time)));
     }
 
     private Ballot ballot(Collection<Peer> peers, boolean overdue) {
@@ -313,11 +323,13 @@ record LeaderRace(
                 Candidates.eligibility(d, view),
                 Stream.concat(Stream.of(d.me()), peers.stream().map(Peer::name)).toList(),
                 name -> Candidates.answerOf(d, name),
-                new ElectionConditions(overdue, hasWaited(AbandonedWal.WAIT_MIN), lastLeader, request));
+                new ElectionConditions(
+                        overdue, hasWaited(AbandonedWal.WAIT_MIN), lastLeader, request));
     }
 
-    /// Returns why this member may not be promoted, regardless of the peers; null if it may. The failsafe list and
-    /// `/sync` are checked by other rules, because maintenance mode and a request can override them.
+    /// Returns why this member may not be promoted, regardless of the peers; null if it may. The
+    /// failsafe list and `/sync` are checked by other rules, because maintenance mode and a request
+    /// can override them.
     private @Nullable String whyNotPromotable() {
         String branch =
                 d.standbyCluster()
@@ -339,17 +351,20 @@ record LeaderRace(
         return d.memory.lease.needsVerification() || ClusterRecordCheck.isOutdated(d);
     }
 
-    /// Returns the peers to compare with: the listed ones and those on a later timeline, or all members if the DCS may
-    /// be outdated.
-    private Collection<Peer> peersToCompare(Collection<Peer> listed, Set<MemberName> unknownTimelineMembers) {
+    /// Returns the peers to compare with: the listed ones and those on a later timeline, or all
+    /// members if the DCS may be outdated.
+    private Collection<Peer> peersToCompare(
+            Collection<Peer> listed, Set<MemberName> unknownTimelineMembers) {
         boolean doubted = mayDcsBeOutdated();
         return Candidates.allKnownPeers(d, d.storedView()).values().stream()
-                .filter(p -> doubted || listed.contains(p) || unknownTimelineMembers.contains(p.name()))
+                .filter(p ->
+                        doubted || listed.contains(p) || unknownTimelineMembers.contains(p.name()))
                 .toList();
     }
 
-    /// Returns the former leader if it has reported a clean shutdown without a switchover request, and has not returned
-    /// as a standby; otherwise null. The member key of a failed leader has expired, or shows another state.
+    /// Returns the former leader if it has reported a clean shutdown without a switchover request,
+    /// and has not returned as a standby; otherwise null. The member key of a failed leader has
+    /// expired, or shows another state.
     private @Nullable MemberName shutDown(@Nullable MemberName formerLeader) {
         MemberStatus member = formerLeader == null ? null : view.member(formerLeader);
         if (member == null || request != null || member.name().equals(d.me())) {
@@ -376,7 +391,8 @@ record LeaderRace(
         }
     }
 
-    /// Whether the peer's position may still grow, because it last stopped its WAL receiver for a different lease.
+    /// Whether the peer's position may still grow, because it last stopped its WAL receiver for a
+    /// different lease.
     private boolean positionMayGrow(Peer peer) {
         return d.answerOf(peer.name()) instanceof Answered a
                 && a.inRecovery()

@@ -38,7 +38,9 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
 
     @Nullable Decision decide() {
         TimelineHistory history = history();
-        if (history != null && !history.equals(view.history()) && d.hasNotFired(Rule.PUBLISH_HISTORY)) {
+        if (history != null
+                && !history.equals(view.history())
+                && d.hasNotFired(Rule.PUBLISH_HISTORY)) {
             return d.overwrite(Rule.PUBLISH_HISTORY, new DcsEntry.History(history));
         }
         ClusterStatus own = status();
@@ -88,9 +90,9 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         return p.history() == null ? null : annotated(p.history(), stored);
     }
 
-    /// Returns the history that a standby leader publishes. A standby cluster follows the timelines of its source. Its
-    /// own later history was abandoned and is removed, because it would exclude all members from the race once the
-    /// cluster is promoted.
+    /// Returns the history that a standby leader publishes. A standby cluster follows the timelines
+    /// of its source. Its own later history was abandoned and is removed, because it would exclude
+    /// all members from the race once the cluster is promoted.
     private static @Nullable TimelineHistory withoutAbandonedTimelines(
             @Nullable TimelineHistory stored, LocalPostgres.Standby leader) {
         Timeline now = leader.server().timeline();
@@ -107,7 +109,8 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         List<TimelineHistory.Switch> lines = new ArrayList<>();
         for (TimelineHistory.Switch line : local.switches()) {
             boolean newest = line.equals(local.last());
-            // The stored line is not reused if it names another member, whose abandoned timeline may have begun at the
+            // The stored line is not reused if it names another member, whose abandoned timeline
+            // may have begun at the
             // same position as this member's.
             TimelineHistory.Switch known =
                     newest
@@ -175,14 +178,16 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         Map<String, Lsn> slots = new TreeMap<>();
         server.slots()
                 .forEach((name, facts) -> {
-                    // PostgreSQL still shows a slot as synced after a promotion, so synced slots are left out only in a
+                    // PostgreSQL still shows a slot as synced after a promotion, so synced slots
+                    // are left out only in a
                     // standby cluster.
                     if (facts.position() != null && !(facts.synced() && d.standbyCluster())) {
                         slots.put(name, facts.position());
                     }
                 });
         LostSlots.markWithoutPosition(d, view, server, slots);
-        // The leader publishes its redo point as its own slot, because after a failover it may need a rewind and the
+        // The leader publishes its redo point as its own slot, because after a failover it may need
+        // a rewind and the
         // WAL from that point.
         Lsn redo = d.standbyCluster() ? null : d.seen.facts().redo();
         slots.put(SlotNames.of(d.me()), redo == null ? position : redo);

@@ -161,8 +161,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         return d.begin(Rule.PROMOTE, new PostgresTask.Promote(lease, PROMOTE_LIMIT, skipped));
     }
 
-    /// Cancels the promotion and releases the lease. `/sync` is restored only if this was the first attempt, because an
-    /// earlier attempt may have left a pending promotion request.
+    /// Cancels the promotion and releases the lease. `/sync` is restored only if this was the first
+    /// attempt, because an earlier attempt may have left a pending promotion request.
     private Decision cancelPromotion(String problem) {
         return d.first(
                 () ->
@@ -223,11 +223,13 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         }
         boolean stalled =
                 d.seen.health().progress() != null
-                        && d.timeWithoutProgress(starting.elapsed()).compareTo(d.startTimeout()) >= 0;
+                        && d.timeWithoutProgress(starting.elapsed()).compareTo(d.startTimeout())
+                                >= 0;
         boolean recovers =
                 configured.isZero()
                         && requested == null
-                        && d.timeWithoutProgress(starting.elapsed()).compareTo(d.startTimeout()) < 0;
+                        && d.timeWithoutProgress(starting.elapsed()).compareTo(d.startTimeout())
+                                < 0;
         return ConnectionRules.failOver(
                 d,
                 recovers
@@ -291,7 +293,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         SyncRules sync = new SyncRules(d, view);
         SyncStep next = sync.next(p);
         LeaderPublishRules publish = new LeaderPublishRules(d, view);
-        // The failsafe list is published first, because a synchronous standby cannot be promoted unless it is in that
+        // The failsafe list is published first, because a synchronous standby cannot be promoted
+        // unless it is in that
         // list.
         Eligibility rules = Eligibility.of(view, d.seen.settings());
         boolean unlisted =
@@ -300,7 +303,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         return d.first(
                 () -> unlisted ? publish.decide() : null,
                 () -> sync.decide(next),
-                // The checkpoint starts after the synchronous standbys are set, because the checkpointer does not apply
+                // The checkpoint starts after the synchronous standbys are set, because the
+                // checkpointer does not apply
                 // a new setting during this checkpoint.
                 () ->
                         !p.checkpointed() && d.hasNotFired(Rule.CHECKPOINT_AFTER_PROMOTE)
@@ -312,8 +316,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 () -> d.holdFor(nextCycleDelay(p, next), Rule.LEADS));
     }
 
-    /// Returns the time until the next cycle. It is short while a standby's confirmation is pending, because commits
-    /// may be blocked until the agent has seen it.
+    /// Returns the time until the next cycle. It is short while a standby's confirmation is
+    /// pending, because commits may be blocked until the agent has seen it.
     private Duration nextCycleDelay(LocalPostgres.Primary p, SyncStep next) {
         boolean awaits = next instanceof SyncStep.Await;
         d.memory.waits = d.memory.waits.withSettled(d.seen, !awaits);

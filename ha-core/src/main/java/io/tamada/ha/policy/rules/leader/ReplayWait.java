@@ -19,11 +19,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/// Lets the standbys replay their backlog before a switchover, while the primary still serves clients. A standby can be
-/// promoted, or connect to a new primary, only when it has replayed all its WAL.
+/// Lets the standbys replay their backlog before a switchover, while the primary still serves
+/// clients. A standby can be promoted, or connect to a new primary, only when it has replayed all
+/// its WAL.
 ///
-/// A busy standby always has some backlog, so it is measured in rounds of one second. A standby is considered caught up
-/// if it replays within one round what the primary had written when the round began.
+/// A busy standby always has some backlog, so it is measured in rounds of one second. A standby is
+/// considered caught up if it replays within one round what the primary had written when the round
+/// began.
 record ReplayWait(
         DecisionContext d,
         ClusterView view,
@@ -33,7 +35,8 @@ record ReplayWait(
     private static final Duration ROUND = Duration.ofSeconds(1);
     private static final long NEGLIGIBLE_BYTES = 1L << 20;
 
-    /// The backlog that is accepted for a cascading standby, whose published positions are too old to measure a round.
+    /// The backlog that is accepted for a cascading standby, whose published positions are too old
+    /// to measure a round.
     private static final long SMALL_BYTES = 16L << 20;
 
     /// Returns the members that could be promoted, but whose first commit would wait for a replay.
@@ -41,8 +44,9 @@ record ReplayWait(
         return candidates().stream().filter(name -> !canCommitImmediately(name)).toList();
     }
 
-    /// Whether the switchover should wait because a candidate has a backlog. If another candidate is ready, the slow
-    /// ones get only two rounds to catch up, because one of them may be preferred.
+    /// Whether the switchover should wait because a candidate has a backlog. If another candidate
+    /// is ready, the slow ones get only two rounds to catch up, because one of them may be
+    /// preferred.
     boolean isNeeded() {
         int slow = candidatesWithBacklog().size();
         return slow > 0
@@ -74,11 +78,13 @@ record ReplayWait(
                 .toList();
     }
 
-    /// Whether the candidate, and enough of its future synchronous standbys, have caught up. This member is counted as
-    /// one of those standbys: it has no backlog after its shutdown, and takes the candidate's place.
+    /// Whether the candidate, and enough of its future synchronous standbys, have caught up. This
+    /// member is counted as one of those standbys: it has no backlog after its shutdown, and takes
+    /// the candidate's place.
     private boolean canCommitImmediately(MemberName candidate) {
         SyncState key = view.sync().value();
-        int needed = Candidates.isSyncActive(d, view) ? key.standbys().size() - key.quorum() - 1 : 0;
+        int needed =
+                Candidates.isSyncActive(d, view) ? key.standbys().size() - key.quorum() - 1 : 0;
         return hasCaughtUp(candidate)
                 && key.standbys().stream()
                                 .filter(name -> !name.equals(candidate) && hasCaughtUp(name))

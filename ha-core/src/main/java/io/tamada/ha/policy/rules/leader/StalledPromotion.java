@@ -19,8 +19,8 @@ public final class StalledPromotion {
     /// Together with the stop and the next election, this takes less than a minute.
     private static final Duration LIMIT = Duration.ofSeconds(40);
 
-    /// If this member wins the lease again within this time, the other candidates have failed too, so its promotion is
-    /// not interrupted again.
+    /// If this member wins the lease again within this time, the other candidates have failed too,
+    /// so its promotion is not interrupted again.
     private static final Duration MIN_INTERRUPT_INTERVAL = Duration.ofMinutes(10);
 
     private StalledPromotion() {}
@@ -54,8 +54,8 @@ public final class StalledPromotion {
         return d.standbyCluster() ? null : decide(d, view, d.timeWithoutProgress(Duration.ZERO));
     }
 
-    /// Applies the same rule to a stopped server that has crashed during repeated promotions. Each start and each
-    /// attempt shows activity, so no stall is measured, but none completes.
+    /// Applies the same rule to a stopped server that has crashed during repeated promotions. Each
+    /// start and each attempt shows activity, so no stall is measured, but none completes.
     public static @Nullable Decision afterCrashes(DecisionContext d, ClusterView view) {
         return d.seen.lease() != null
                         && d.memory.leader.failedPromotions() > 1

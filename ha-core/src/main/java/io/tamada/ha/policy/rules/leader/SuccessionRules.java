@@ -116,23 +116,27 @@ public final class SuccessionRules {
         return findSuccessors(d, view, null, null, false, mine, null);
     }
 
-    /// Like [#findWithinLagLimit], but for a server that can recover in place, so a failover is accepted only if it is better. In
-    /// strict mode a successor without another standby could not commit until this member is recovered and rewound, and
-    /// a crash that repeats on each primary would take down one member after another. A logical consumer that is ahead
-    /// of the successor would skip its first commits.
+    /// Like [#findWithinLagLimit], but for a server that can recover in place, so a failover is
+    /// accepted only if it is better. In strict mode a successor without another standby could not
+    /// commit until this member is recovered and rewound, and a crash that repeats on each primary
+    /// would take down one member after another. A logical consumer that is ahead of the successor
+    /// would skip its first commits.
     public static SuccessorSearch findAbleToCommit(DecisionContext d, ClusterView view) {
         List<String> ahead =
                 Objects.requireNonNullElse(
                         d.seen.facts().slotsAhead(), SlotNames.logical(d.seen.settings()));
         if (!ahead.isEmpty()) {
-            return new SuccessorSearch.No("the consumers of " + ahead + " may be ahead of the standbys");
+            return new SuccessorSearch.No(
+                    "the consumers of " + ahead + " may be ahead of the standbys");
         }
         if (!d.seen.settings().replication().isStrict() || d.standbyCluster()) {
             return findWithinLagLimit(d, view);
         }
         Decision question =
-                d.queryRemainingPeers(Rule.ASK_SUCCESSORS, Candidates.members(d.me(), view).values());
-        SuccessorSearch answer = question != null ? new SuccessorSearch.Ask(question) : findWithinLagLimit(d, view);
+                d.queryRemainingPeers(
+                        Rule.ASK_SUCCESSORS, Candidates.members(d.me(), view).values());
+        SuccessorSearch answer =
+                question != null ? new SuccessorSearch.Ask(question) : findWithinLagLimit(d, view);
         if (answer instanceof SuccessorSearch.Yes(List<MemberName> best)) {
             for (MemberName successor : best) {
                 if (view.members().values().stream()
@@ -151,7 +155,8 @@ public final class SuccessionRules {
                 && AbsentStandbys.canStoreWal(a)
                 && AbsentStandbys.mayBeSynchronous(d, view, member)
                 && Eligibility.of(view, d.seen.settings())
-                                .firstObjection(member.name(), a, Set.of(Reason.LAG, Reason.DIVERGED))
+                                .firstObjection(
+                                        member.name(), a, Set.of(Reason.LAG, Reason.DIVERGED))
                         == null;
     }
 

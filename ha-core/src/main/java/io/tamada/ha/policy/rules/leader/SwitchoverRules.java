@@ -90,7 +90,8 @@ public final class SwitchoverRules {
             }
         }
         boolean manual = request instanceof FailoverRequest.Failover;
-        return switch (SuccessionRules.findSuccessors(d, view, request.target(), null, manual, mine, null)) {
+        return switch (SuccessionRules.findSuccessors(
+                d, view, request.target(), null, manual, mine, null)) {
             case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
             case SuccessionRules.SuccessorSearch.No(String reason) -> clear(d, key, reason);
             case SuccessionRules.SuccessorSearch.Yes(var all) -> {
@@ -106,7 +107,8 @@ public final class SwitchoverRules {
                         best.stream().filter(name -> !slow.contains(name)).toList();
                 for (MemberName successor : ready.isEmpty() ? best : ready) {
                     if (manual || Handover.receivesWal(d, view, successor)) {
-                        // An election ignores the replay backlog, so the request is rewritten to name a candidate
+                        // An election ignores the replay backlog, so the request is rewritten to
+                        // name a candidate
                         // without one.
                         yield request instanceof Switchover s
                                         && !ready.isEmpty()
@@ -125,7 +127,8 @@ public final class SwitchoverRules {
         };
     }
 
-    /// Returns the wait for the standbys' replay; null unless a running primary has a switchover request that is due.
+    /// Returns the wait for the standbys' replay; null unless a running primary has a switchover
+    /// request that is due.
     private static @Nullable ReplayWait replayWait(
             DecisionContext d, ClusterView view, FailoverRequest request) {
         RequestState.Pending pending = d.memory.requests.pending();
@@ -169,7 +172,8 @@ public final class SwitchoverRules {
                 request instanceof Switchover
                         ? SteppingDown.Why.SWITCHOVER
                         : SteppingDown.Why.FAILOVER;
-        // For a requested site, the successor is named. A nearer standby receives all WAL sooner, and must not end the
+        // For a requested site, the successor is named. A nearer standby receives all WAL sooner,
+        // and must not end the
         // wait for that site.
         Demotion.begin(d, why, request.site() == null ? request.target() : successor, maxGap);
         d.memory.start = d.memory.start.withStartRequired();
@@ -187,8 +191,8 @@ public final class SwitchoverRules {
                         : successor);
     }
 
-    /// Removes the time from a scheduled switchover that is due. The other members ignore a request that is not due by
-    /// their own clocks, and only the leader's clock may decide.
+    /// Removes the time from a scheduled switchover that is due. The other members ignore a request
+    /// that is not due by their own clocks, and only the leader's clock may decide.
     private static Decision unschedule(DecisionContext d, Switchover due) {
         return rewrite(
                 d,

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Postpones a switchover until its candidate is a synchronous standby, because no other member can
 /// win the election.
 ///
-/// This class only tells the planner of synchronous replication to prefer the candidate. The planner then takes the
-/// same safe steps as for any replacement. The preference ends with the request, so a switchover that is cancelled or
-/// abandoned has nothing to undo.
+/// This class only tells the planner of synchronous replication to prefer the candidate. The
+/// planner then takes the same safe steps as for any replacement. The preference ends with the
+/// request, so a switchover that is cancelled or abandoned has nothing to undo.
 ///
 /// @param candidates the members that the request names, by name or by site
 record SyncWait(
@@ -33,8 +33,8 @@ record SyncWait(
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /// Returns the wait for the request; null unless a running primary has a switchover request whose candidates are
-    /// all asynchronous standbys.
+    /// Returns the wait for the request; null unless a running primary has a switchover request
+    /// whose candidates are all asynchronous standbys.
     static @Nullable SyncWait of(DecisionContext d, ClusterView view, FailoverRequest request) {
         Pending pending = d.memory.requests.pending();
         List<MemberStatus> named =
@@ -56,7 +56,8 @@ record SyncWait(
                 : null;
     }
 
-    /// Returns `Yes` with the member that the leader waits for, or `No` with the reason why it gives up.
+    /// Returns `Yes` with the member that the leader waits for, or `No` with the reason why it
+    /// gives up.
     ///
     /// @param mine the primary's position
     SuccessorSearch advance(Lsn mine) {
@@ -71,10 +72,11 @@ record SyncWait(
                 : new SuccessorSearch.Yes(List.of(joining.name()));
     }
 
-    /// Chooses the candidate to make synchronous. The synchronous standbys are changed only for a member that could be
-    /// promoted afterwards.
+    /// Chooses the candidate to make synchronous. The synchronous standbys are changed only for a
+    /// member that could be promoted afterwards.
     private SuccessorSearch begin(Lsn mine) {
-        // A candidate that runs Patroni is refused. If this leader failed meanwhile, the standbys that run Patroni
+        // A candidate that runs Patroni is refused. If this leader failed meanwhile, the standbys
+        // that run Patroni
         // would wait for the candidate until it withdraws the request, which Patroni never does.
         List<MemberStatus> tamada = candidates.stream().filter(m -> m.software() != null).toList();
         if (tamada.isEmpty()) {
@@ -92,7 +94,8 @@ record SyncWait(
                     "the tags or the site of %s do not allow it to be a synchronous standby"
                             .formatted(tamada.getFirst().name()));
         }
-        SuccessorSearch answer = SuccessionRules.findSuccessors(d, view, request.target(), null, true, mine, null);
+        SuccessorSearch answer =
+                SuccessionRules.findSuccessors(d, view, request.target(), null, true, mine, null);
         if (!(answer instanceof SuccessorSearch.Yes(List<MemberName> healthy))) {
             return answer;
         }

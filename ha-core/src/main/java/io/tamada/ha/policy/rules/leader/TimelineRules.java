@@ -20,8 +20,8 @@ import io.tamada.ha.policy.state.LeaderState;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Rules that reserve a timeline number before a promotion, and withdraw a reservation that was not used. See
-/// [Timelines].
+/// Rules that reserve a timeline number before a promotion, and withdraw a reservation that was not
+/// used. See [Timelines].
 public final class TimelineRules {
 
     private static final Duration SOON = Duration.ofMillis(200);
@@ -50,7 +50,8 @@ public final class TimelineRules {
         }
         Timeline next = Timeline.of(Math.max(used, Timelines.reserved(view)) + 1);
         ClusterStatus.Reservation reservation = new ClusterStatus.Reservation(next, d.me());
-        d.memory.leader = d.memory.leader.withUnusedNumber(new LeaderState.UnusedNumber(reservation, last));
+        d.memory.leader =
+                d.memory.leader.withUnusedNumber(new LeaderState.UnusedNumber(reservation, last));
         ClusterStatus status =
                 view.status()
                         .withReservation(reservation)
@@ -60,7 +61,8 @@ public final class TimelineRules {
         if (acknowledged != null
                 && acknowledged.isAfter(standby.position())
                 && acceptsLoss(d, view)) {
-            // The acknowledged position is lowered, so that the accepted loss does not exclude this member from the
+            // The acknowledged position is lowered, so that the accepted loss does not exclude this
+            // member from the
             // next election.
             status = status.withAcknowledged(standby.position());
         }
@@ -73,15 +75,17 @@ public final class TimelineRules {
                 || !Eligibility.of(view, d.seen.settings()).isSynchronous();
     }
 
-    /// Withdraws the reservation of a number that no server was asked to use, before the lease is released. The next
-    /// leader would otherwise skip the number, and recovery from a streamed WAL archive ends at such a gap.
+    /// Withdraws the reservation of a number that no server was asked to use, before the lease is
+    /// released. The next leader would otherwise skip the number, and recovery from a streamed WAL
+    /// archive ends at such a gap.
     ///
     /// @return null if the reservation stays
     public static @Nullable Decision withdraw(DecisionContext d, ClusterView view) {
         LeaderState.UnusedNumber unused = d.memory.leader.unusedNumber();
         HeldLease lease = d.seen.lease();
         ClusterStatus now = view.status();
-        // Enough of the lease must remain, because a write that is applied after its expiry could erase the successor's
+        // Enough of the lease must remain, because a write that is applied after its expiry could
+        // erase the successor's
         // reservation.
         if (unused == null
                 || !unused.own().equals(now.reservation())

@@ -35,9 +35,9 @@ public final class FailsafeListRules {
         return d.seen.settings().failsafe() != FailsafeMode.OFF || list.needsVotes();
     }
 
-    /// Verifies a new lease against the failsafe list. The lease is valid only if the list has not changed since the
-    /// lease was requested and the votes are still binding. Otherwise another member may have become the leader and
-    /// obtained consent in between.
+    /// Verifies a new lease against the failsafe list. The lease is valid only if the list has not
+    /// changed since the lease was requested and the votes are still binding. Otherwise another
+    /// member may have become the leader and obtained consent in between.
     static @Nullable Decision verifyNewLease(DecisionContext d, ClusterView view) {
         Revision asked = d.memory.failsafeList.listWhenAsked();
         if (asked == null) {
@@ -53,9 +53,9 @@ public final class FailsafeListRules {
                 : d.release(Rule.FAILSAFE_LIST_CHANGED, null);
     }
 
-    /// Marks this leader as stopped in the list, before it releases the lease. The other members then know that it is
-    /// not running by failsafe consent, even if it no longer responds. It can run by consent again only under a list
-    /// that it writes later, which removes the mark.
+    /// Marks this leader as stopped in the list, before it releases the lease. The other members
+    /// then know that it is not running by failsafe consent, even if it no longer responds. It can
+    /// run by consent again only under a list that it writes later, which removes the mark.
     ///
     /// @return null if the lease may be released
     public static @Nullable Decision markStopped(DecisionContext d) {
@@ -101,9 +101,9 @@ public final class FailsafeListRules {
         return d.write(Rule.PUBLISH_FAILSAFE, new DcsEntry.Failsafe(list), unchanged);
     }
 
-    /// Returns the list of this member and all members in the view that have a REST API URL. A member without a member
-    /// key stays in the list while an outage of the DCS may explain the missing key, or while commits depend on that
-    /// member.
+    /// Returns the list of this member and all members in the view that have a REST API URL. A
+    /// member without a member key stays in the list while an outage of the DCS may explain the
+    /// missing key, or while commits depend on that member.
     private static FailsafeList wanted(DecisionContext d, ClusterView view) {
         Map<MemberName, String> members = new TreeMap<>();
         Candidates.members(d.me(), view).values().forEach(p -> members.put(p.name(), p.apiUrl()));
@@ -117,13 +117,16 @@ public final class FailsafeListRules {
                         members.put(name, url);
                     }
                 });
-        if (d.memory.lease.needsVerification() || d.memory.election.hasAnotherMemberLed(d.storedView())) {
-            // No member is removed yet. If the lease has to be released, one of them may be the only member that can be
+        if (d.memory.lease.needsVerification()
+                || d.memory.election.hasAnotherMemberLed(d.storedView())) {
+            // No member is removed yet. If the lease has to be released, one of them may be the
+            // only member that can be
             // elected.
             stored.members().forEach(members::putIfAbsent);
         }
         if (!members.isEmpty() && Candidates.isSyncActive(d, view)) {
-            // Members in /sync stay in the list, because one of them may be the only candidate that the voters confirm
+            // Members in /sync stay in the list, because one of them may be the only candidate that
+            // the voters confirm
             // when it returns.
             stored.members()
                     .forEach((name, url) -> {
@@ -135,7 +138,8 @@ public final class FailsafeListRules {
         if (!stored.isEmpty()
                 && view.status().reservation() != null
                 && d.seen.postgres().mayAcceptWrites()) {
-            // No member is added until the new timeline is published. Until then, only this list keeps a former leader
+            // No member is added until the new timeline is published. Until then, only this list
+            // keeps a former leader
             // that has returned from being elected on the old timeline.
             members.keySet().retainAll(stored.members().keySet());
         }
@@ -144,7 +148,8 @@ public final class FailsafeListRules {
                 d.seen.settings().failsafe() == FailsafeMode.QUORUM
                         && !d.standbyCluster()
                         && members.size() >= FailsafeList.MIN_MEMBERS_FOR_MAJORITY
-                        && members.keySet().stream().allMatch(name -> supportsVoting(d, view, name));
+                        && members.keySet().stream()
+                                .allMatch(name -> supportsVoting(d, view, name));
         return new FailsafeList(members, majority ? d.ttl() : null);
     }
 

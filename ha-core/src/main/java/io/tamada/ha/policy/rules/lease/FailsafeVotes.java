@@ -58,7 +58,9 @@ public final class FailsafeVotes {
 
     /// Whether no other member can be running as a primary by failsafe consent.
     private static boolean needsNoVotes(DecisionContext d, ClusterView view) {
-        return hasValidConsent(d) || allOthersAreStandbys(d, view) || isOverriddenByOperator(d, view);
+        return hasValidConsent(d)
+                || allOthersAreStandbys(d, view)
+                || isOverriddenByOperator(d, view);
     }
 
     /// Whether this primary still has failsafe consent.
@@ -67,8 +69,9 @@ public final class FailsafeVotes {
         return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.effectiveTtl()).toNanos();
     }
 
-    /// Queries the members of the failsafe list after a leader has marked itself as stopped. If all respond as
-    /// standbys, no votes are needed. That matters because an agent that has just started cannot vote.
+    /// Queries the members of the failsafe list after a leader has marked itself as stopped. If all
+    /// respond as standbys, no votes are needed. That matters because an agent that has just
+    /// started cannot vote.
     ///
     /// @return null if no member is marked as stopped, or the other members have been queried
     public static @Nullable Decision queryFailsafeMembers(DecisionContext d, ClusterView view) {
@@ -78,11 +81,12 @@ public final class FailsafeVotes {
                         .noneMatch(name -> FailsafeMembers.hasStopped(list, name))) {
             return null;
         }
-        return d.queryRemainingPeers(Rule.ASK_FAILSAFE_MEMBERS, Candidates.failsafePeers(view, d.me()));
+        return d.queryRemainingPeers(
+                Rule.ASK_FAILSAFE_MEMBERS, Candidates.failsafePeers(view, d.me()));
     }
 
-    /// Whether an operator has overridden the vote, by turning failsafe mode off and requesting a failover to this
-    /// member. This is meant for a permanently lost majority.
+    /// Whether an operator has overridden the vote, by turning failsafe mode off and requesting a
+    /// failover to this member. This is meant for a permanently lost majority.
     private static boolean isOverriddenByOperator(DecisionContext d, ClusterView view) {
         return d.seen.settings().failsafe() == FailsafeMode.OFF
                 && FailoverRequests.dueRequest(d, view) instanceof FailoverRequest.Failover request
@@ -104,14 +108,14 @@ public final class FailsafeVotes {
                 new Decision.AskVotes(Rule.ASK_VOTES, voters, validFor), Decision.namesOf(voters));
     }
 
-    /// Whether the member's agent runs without a server, as on the held standby of a major upgrade. Such a member
-    /// reports no position but can vote.
+    /// Whether the member's agent runs without a server, as on the held standby of a major upgrade.
+    /// Such a member reports no position but can vote.
     private static boolean hasOnlyAnAgent(@Nullable MemberStatus member) {
         return member != null && !member.isRunning();
     }
 
-    /// Whether a majority has voted for this member. All votes must be binding at the same time, so late ones are
-    /// ignored.
+    /// Whether a majority has voted for this member. All votes must be binding at the same time, so
+    /// late ones are ignored.
     private static boolean isElected(
             DecisionContext d,
             FailsafeList list,
@@ -141,6 +145,7 @@ public final class FailsafeVotes {
     }
 
     public static boolean allOthersAreStandbys(DecisionContext d, ClusterView view) {
-        return FailsafeMembers.allOthersAreStandbys(view, d.me(), name -> Candidates.answerOf(d, name));
+        return FailsafeMembers.allOthersAreStandbys(
+                view, d.me(), name -> Candidates.answerOf(d, name));
     }
 }

@@ -28,9 +28,9 @@ public record LeaseRules(DecisionContext d, ClusterView view) {
         return d.seen.lease() == null ? null : FailsafeListRules.verifyNewLease(d, view);
     }
 
-    /// Reacquires the lease of a leader key that names this member. A running primary has been the leader throughout,
-    /// and needs no votes. In other states the key proves less, because a request with an unknown result may have been
-    /// applied long after it was sent.
+    /// Reacquires the lease of a leader key that names this member. A running primary has been the
+    /// leader throughout, and needs no votes. In other states the key proves less, because a
+    /// request with an unknown result may have been applied long after it was sent.
     private @Nullable Decision regain() {
         if (d.seen.postgres() instanceof LocalPostgres.Primary) {
             return d.acquire(Rule.LEASE_REGAINED, LeaseRequest.Mode.IF_FREE);
@@ -41,9 +41,10 @@ public record LeaseRules(DecisionContext d, ClusterView view) {
                 : FailsafeVotes.acquireLease(d, view, Rule.LEASE_REGAINED);
     }
 
-    /// Whether the lease may be reacquired. The key names this member from before an agent restart, or from a lease
-    /// that has expired locally. It is left to expire while the member steps down. It is not reacquired during a
-    /// promotion, which may continue only under the lease that its election won.
+    /// Whether the lease may be reacquired. The key names this member from before an agent restart,
+    /// or from a lease that has expired locally. It is left to expire while the member steps down.
+    /// It is not reacquired during a promotion, which may continue only under the lease that its
+    /// election won.
     private boolean mayRegain() {
         return d.memory.steppingDown == null
                 && !d.seen.isTaskRunning(PostgresTask.Promote.class)

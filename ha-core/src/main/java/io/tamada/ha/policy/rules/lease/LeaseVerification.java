@@ -13,9 +13,9 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
 import io.tamada.ha.policy.questions.election.LivePeers;
 import io.tamada.ha.policy.questions.election.TimelineOrigins;
-import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.state.SteppingDown;
@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides whether a new lease may be used.
 ///
-/// A standby is promoted only under the lease that it won in its own election, and only if no other member has been the
-/// leader since that election read the DCS. If it holds the leader key for any other reason, it releases the key and
-/// joins a new election.
+/// A standby is promoted only under the lease that it won in its own election, and only if no other
+/// member has been the leader since that election read the DCS. If it holds the leader key for any
+/// other reason, it releases the key and joins a new election.
 ///
-/// A primary may continue or start again without an election, once the DCS and the other members show no later leader.
-/// A leader key with this member's name proves little: the DCS may have been restored, or may have applied a request
-/// long after it was sent.
+/// A primary may continue or start again without an election, once the DCS and the other members
+/// show no later leader. A leader key with this member's name proves little: the DCS may have been
+/// restored, or may have applied a request long after it was sent.
 public record LeaseVerification(DecisionContext d, ClusterView view) {
 
     private static final Duration SOON = Duration.ofMillis(200);
@@ -89,9 +89,9 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         return null;
     }
 
-    /// Whether this standby certainly has no pending promotion request. That is so if this agent has seen the last
-    /// lease end, and has reserved no timeline since. A promotion request cannot be cancelled, so a standby that may
-    /// have one is stopped.
+    /// Whether this standby certainly has no pending promotion request. That is so if this agent
+    /// has seen the last lease end, and has reserved no timeline since. A promotion request cannot
+    /// be cancelled, so a standby that may have one is stopped.
     private boolean hasRequestedNoPromotion() {
         ClusterStatus.Reservation last = view.status().reservation();
         return d.seen.postgres() instanceof LocalPostgres.Standby
@@ -99,8 +99,8 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
                 && (last == null || !last.member().equals(d.me()));
     }
 
-    /// Whether the DCS or the cluster record shows a leader after this member. `/sync` is checked because Patroni
-    /// reserves no timeline, but writes its name to `/sync` before its promotion.
+    /// Whether the DCS or the cluster record shows a leader after this member. `/sync` is checked
+    /// because Patroni reserves no timeline, but writes its name to `/sync` before its promotion.
     private boolean showsLaterLeader() {
         Timeline mine = d.seen.postgres().timeline();
         SyncState sync = view.sync().value();
@@ -138,8 +138,8 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         return null;
     }
 
-    /// Returns the peer's timeline; null if it is unknown or the peer reports that it has diverged. A peer with any
-    /// other obstacle to its promotion still has valid commits.
+    /// Returns the peer's timeline; null if it is unknown or the peer reports that it has diverged.
+    /// A peer with any other obstacle to its promotion still has valid commits.
     private @Nullable Timeline timeline(MemberName peer) {
         if (d.answerOf(peer) instanceof PeerAnswer.Answered a) {
             return a.hasDiverged() ? null : a.timeline();

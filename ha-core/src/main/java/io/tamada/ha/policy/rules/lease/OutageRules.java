@@ -43,7 +43,9 @@ public record OutageRules(DecisionContext d, String problem) {
             return readOnly != null
                     ? readOnly
                     : d.holdFor(
-                            LeaderProbeRules.shortenWaitWithoutDcs(d, SOON), Rule.STORE_SILENT, problem);
+                            LeaderProbeRules.shortenWaitWithoutDcs(d, SOON),
+                            Rule.STORE_SILENT,
+                            problem);
         }
         if (d.memory.bootstrap.isRunning()) {
             return d.holdFor(SOON, Rule.STORE_SILENT_DURING_BOOTSTRAP, problem);
@@ -98,10 +100,10 @@ public record OutageRules(DecisionContext d, String problem) {
 
     // ---- consent
 
-    /// Whether this primary may request failsafe consent. Consent can only extend a lease or consent that is still
-    /// valid, because another member may have started to take over during a gap. It never replaces a lease that the DCS
-    /// refused, and does not cover a promotion, because the peers consider this member a standby. A stop in progress is
-    /// not cancelled.
+    /// Whether this primary may request failsafe consent. Consent can only extend a lease or
+    /// consent that is still valid, because another member may have started to take over during a
+    /// gap. It never replaces a lease that the DCS refused, and does not cover a promotion, because
+    /// the peers consider this member a standby. A stop in progress is not cancelled.
     private boolean mayRequestConsent(ClusterView last) {
         return last.leader().isHeldBy(d.me())
                 && !d.seen.leaseRefused()
@@ -120,7 +122,9 @@ public record OutageRules(DecisionContext d, String problem) {
     /// refuse.
     private @Nullable Decision consent() {
         ClusterView last = d.memory.cluster.lastHealthy();
-        if (d.seen.settings().failsafe() == FailsafeMode.OFF || last == null || !mayRequestConsent(last)) {
+        if (d.seen.settings().failsafe() == FailsafeMode.OFF
+                || last == null
+                || !mayRequestConsent(last)) {
             return null;
         }
         FailsafeList known = last.failsafe().value();
@@ -140,7 +144,8 @@ public record OutageRules(DecisionContext d, String problem) {
             d.memory.lease = d.memory.lease.withConsentRequested(d.seen);
         }
         if (asks) {
-            Decision request = new Decision.AskConsent(Rule.ASK_CONSENT, others, validFor, majority);
+            Decision request =
+                    new Decision.AskConsent(Rule.ASK_CONSENT, others, validFor, majority);
             return d.withMessage(request, Decision.namesOf(others));
         }
         if (!hasEnoughConsent(list, validFor, majority)) {
@@ -158,8 +163,8 @@ public record OutageRules(DecisionContext d, String problem) {
                 .collect(Collectors.toSet());
     }
 
-    /// Whether enough members have consented. Late responses are ignored, because a conflicting vote may have expired
-    /// in the meantime.
+    /// Whether enough members have consented. Late responses are ignored, because a conflicting
+    /// vote may have expired in the meantime.
     private boolean hasEnoughConsent(FailsafeList list, Duration validFor, boolean majority) {
         if (d.hasElapsed(d.memory.lease.askedNanos(), validFor.dividedBy(2))) {
             d.because("failsafe mode: the responses arrived too late");
@@ -187,7 +192,8 @@ public record OutageRules(DecisionContext d, String problem) {
             Demotion.begin(d, SteppingDown.Why.STORE_SILENT);
         }
         boolean stopping =
-                d.seen.isTaskRunning(Stop.class) || d.seen.postgres() instanceof LocalPostgres.Stopping;
+                d.seen.isTaskRunning(Stop.class)
+                        || d.seen.postgres() instanceof LocalPostgres.Stopping;
         // A shutdown that began for another reason does not escalate in time by itself.
         boolean escalates =
                 d.seen.task() instanceof TaskView.Running(Stop stop, _, _)

@@ -40,7 +40,8 @@ public final class VanishedLease {
         boolean handsOver = request != null && holder != null && !holder.isRunning();
         Duration left = Duration.ofNanos(endNanos(d, last) - d.seen.now());
         boolean waits = !handsOver && left.isPositive();
-        // The election would query a holder without a member key anyway, so the probe is sent even if it takes longer
+        // The election would query a holder without a member key anyway, so the probe is sent even
+        // if it takes longer
         // than this wait.
         boolean mayProbe =
                 holder == null
@@ -57,7 +58,9 @@ public final class VanishedLease {
         return probe != null
                 ? probe
                 : d.holdFor(
-                        LeaderProbeRules.shortenWait(d, again), Rule.WAIT_FOR_LEASE_END, last.holder());
+                        LeaderProbeRules.shortenWait(d, again),
+                        Rule.WAIT_FOR_LEASE_END,
+                        last.holder());
     }
 
     /// Returns the latest time by which the holder's lease guard has stopped its server.

@@ -52,9 +52,9 @@ public final class ConnectionRules {
         return d.begin(Rule.RESTART_HUNG, Demotion.STOP_IMMEDIATELY);
     }
 
-    /// Whether the server has accepted no connections for too long. With a `primary_start_timeout` of 0, a crash causes
-    /// an immediate failover, but one slow response must not. A quarter of the timeout is reserved for detecting the
-    /// failure.
+    /// Whether the server has accepted no connections for too long. With a `primary_start_timeout`
+    /// of 0, a crash causes an immediate failover, but one slow response must not. A quarter of the
+    /// timeout is reserved for detecting the failure.
     private static boolean isHung(DecisionContext d) {
         Duration start = d.seen.settings().primaryStartTimeout();
         ServerHealth.ConnectionFailure failure = d.seen.health().connections();
@@ -72,7 +72,10 @@ public final class ConnectionRules {
 
     /// @param orRestart whether to restart instead of waiting if no member can take over
     public static Decision failOver(
-            DecisionContext d, SuccessionRules.SuccessorSearch successors, Rule rule, boolean orRestart) {
+            DecisionContext d,
+            SuccessionRules.SuccessorSearch successors,
+            Rule rule,
+            boolean orRestart) {
         return switch (successors) {
             case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
             case SuccessionRules.SuccessorSearch.Yes _ ->

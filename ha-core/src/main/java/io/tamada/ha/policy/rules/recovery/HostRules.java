@@ -15,20 +15,20 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Rules for a stopped server that the agent cannot examine or start because of a [HostFault]. Nothing is known to be
-/// wrong with the data, so a leader is given time for the fault to clear.
+/// Rules for a stopped server that the agent cannot examine or start because of a [HostFault].
+/// Nothing is known to be wrong with the data, so a leader is given time for the fault to clear.
 public final class HostRules {
 
     private static final Duration SOON = Duration.ofMillis(500);
 
-    /// How long the control file may be unreadable before the leader gives up. This is the timeout of `pg_controldata`,
-    /// so the program has then failed and is not merely slow.
+    /// How long the control file may be unreadable before the leader gives up. This is the timeout
+    /// of `pg_controldata`, so the program has then failed and is not merely slow.
     private static final Duration UNREADABLE_MAX = Duration.ofSeconds(30);
 
     private HostRules() {}
 
-    /// Waits until the control file can be read. Without it a leader can neither start its server nor act on a request,
-    /// so it eventually releases the lease even if no member can take over.
+    /// Waits until the control file can be read. Without it a leader can neither start its server
+    /// nor act on a request, so it eventually releases the lease even if no member can take over.
     public static Decision await(DecisionContext d, ClusterView view, HostFault fault) {
         boolean givesUp =
                 d.mayRelease(Rule.RELEASE_HOST_FAULT)
@@ -39,7 +39,8 @@ public final class HostRules {
                 () -> d.holdFor(SOON, Rule.WAIT_FOR_HOST, fault.problem()));
     }
 
-    /// @return null while this member may still start its server in time, or no other member can take over
+    /// @return null while this member may still start its server in time, or no other member can
+    ///   take over
     static @Nullable Decision handOver(DecisionContext d, ClusterView view, HostFault fault) {
         if (!d.mayRelease(Rule.RELEASE_HOST_FAULT)) {
             return null;
@@ -60,8 +61,9 @@ public final class HostRules {
         };
     }
 
-    /// Releases the lease. The end of the local WAL is unknown, so the position of the best standby is published
-    /// instead. The candidate of a switchover skips the comparison with the others if it has that position.
+    /// Releases the lease. The end of the local WAL is unknown, so the position of the best standby
+    /// is published instead. The candidate of a switchover skips the comparison with the others if
+    /// it has that position.
     private static Decision release(DecisionContext d, ClusterView view, HostFault fault) {
         Lsn sent = null;
         switch (SuccessionRules.findWithinLagLimit(d, view)) {
@@ -76,7 +78,8 @@ public final class HostRules {
             case SuccessionRules.SuccessorSearch.No(String reason) -> d.because(reason);
         }
         if (d.memory.steppingDown == null) {
-            // A switchover in progress keeps its cause, so that this member resumes as the primary if no other takes
+            // A switchover in progress keeps its cause, so that this member resumes as the primary
+            // if no other takes
             // over.
             Demotion.begin(d, SteppingDown.Why.FAILED_POSTGRES);
         }

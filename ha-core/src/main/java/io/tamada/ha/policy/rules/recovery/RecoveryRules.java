@@ -14,8 +14,8 @@ import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.questions.election.Candidates;
-import io.tamada.ha.policy.questions.election.LivePeers;
 import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
+import io.tamada.ha.policy.questions.election.LivePeers;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.standby.SharedHistory;
 import io.tamada.ha.policy.questions.standby.Upstreams;
@@ -41,8 +41,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     /// How long a demoted member waits for a new leader before it starts without one.
     private static final Duration SUCCESSOR_WAIT = Duration.ofSeconds(3);
 
-    /// The shorter wait after a switchover in quorum mode. A successor that has lost another standby needs this
-    /// member's position as a vote, and only a running server reports one.
+    /// The shorter wait after a switchover in quorum mode. A successor that has lost another
+    /// standby needs this member's position as a vote, and only a running server reports one.
     private static final Duration SUCCESSOR_WAIT_IN_QUORUM_MODE = Duration.ofSeconds(1);
 
     private static final Duration SOON = Duration.ofMillis(500);
@@ -164,7 +164,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     private Decision leading() {
         Decision delay = CommonRules.delayStart(d);
         if (delay != null) {
-            return d.first(() -> handOver(SuccessionRules.findWithinLagLimit(d, view)), () -> delay);
+            return d.first(
+                    () -> handOver(SuccessionRules.findWithinLagLimit(d, view)), () -> delay);
         }
         Duration limit = d.seen.settings().primaryStartTimeout();
         ControlData control = stopped.control();
@@ -182,7 +183,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             // It accepts writes as soon as recovery ends, even if the agent is not running.
             var start = new PostgresTask.StartPrimary(d.startTimeout());
             return d.first(
-                    () -> LeaderRules.activateFencing(d), () -> d.begin(Rule.START_CRASHED_PRIMARY, start));
+                    () -> LeaderRules.activateFencing(d),
+                    () -> d.begin(Rule.START_CRASHED_PRIMARY, start));
         }
         if (d.standbyCluster()) {
             return d.first(
@@ -197,8 +199,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         return d.startStandby(Rule.START_TO_PROMOTE, Upstream.none(), false);
     }
 
-    /// Releases the lease if a healthy member can take over. This applies with `primary_start_timeout: 0`, or if the
-    /// server keeps crashing.
+    /// Releases the lease if a healthy member can take over. This applies with
+    /// `primary_start_timeout: 0`, or if the server keeps crashing.
     private @Nullable Decision handOver(SuccessionRules.SuccessorSearch successors) {
         return switch (successors) {
             case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
@@ -206,7 +208,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
                 Demotion.begin(d, SteppingDown.Why.FAILED_POSTGRES);
                 // Single-user recovery would write past the fork point and force a rewind. Skip it,
                 // unless a standby could replay the new timeline from an archive over these pages.
-                d.memory.start = d.memory.start.withCrashRecoverySkipped(!d.seen.data().readsArchive());
+                d.memory.start =
+                        d.memory.start.withCrashRecoverySkipped(!d.seen.data().readsArchive());
                 yield Demotion.release(d, Rule.RELEASE_CRASHED, null);
             }
             case SuccessionRules.SuccessorSearch.No(String reason) ->
@@ -224,7 +227,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             return repair;
         }
         Upstream wanted = Upstreams.wanted(d, view, leader);
-        // pg_rewind writes no backup_label if it found nothing to do. That does not disprove the divergence that the
+        // pg_rewind writes no backup_label if it found nothing to do. That does not disprove the
+        // divergence that the
         // comparison found.
         boolean unchanged =
                 d.memory.rewind instanceof RewindState.Rewound
@@ -233,7 +237,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         if (!unchanged && !SharedHistory.needsComparisonFirst(d, wanted)) {
             return d.startStandby(Rule.START_STANDBY, wanted, false, Upstreams.name(wanted));
         }
-        // The server starts without an upstream, and the data is compared again when the task ends. The timeout for a
+        // The server starts without an upstream, and the data is compared again when the task ends.
+        // The timeout for a
         // backup is short, because it may need a stream to finish its start.
         Duration timeout = stopped.backupLabel() ? RETRY : d.startTimeout();
         return d.begin(
@@ -242,8 +247,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
                 Upstreams.name(Upstream.none()));
     }
 
-    /// Compares and rewinds data that may have diverged, before a server is started on it. A start on diverged data
-    /// might leave it unable to start again.
+    /// Compares and rewinds data that may have diverged, before a server is started on it. A start
+    /// on diverged data might leave it unable to start again.
     ///
     /// @param leader null for the leader of a standby cluster
     private @Nullable Decision repair(@Nullable MemberName leader) {
@@ -261,9 +266,10 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         return RewindRules.decide(d, view, leader);
     }
 
-    /// Runs crash recovery in single-user mode, unless the data has lost WAL. That recovery writes WAL, after which
-    /// data from a disk snapshot would seem to be ahead in the election; a standby recovers without writing. If the DCS
-    /// was restored too, only the other members know how far the WAL had reached.
+    /// Runs crash recovery in single-user mode, unless the data has lost WAL. That recovery writes
+    /// WAL, after which data from a disk snapshot would seem to be ahead in the election; a standby
+    /// recovers without writing. If the DCS was restored too, only the other members know how far
+    /// the WAL had reached.
     private @Nullable Decision recover() {
         Set<MemberName> starting = ClusterRecordCheck.stillStarting(d);
         // One response is enough: a longer wait would let the standbys elect without this data.
@@ -292,17 +298,19 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         return d.begin(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
     }
 
-    /// Whether single-user recovery may be skipped. It writes a checkpoint past the fork point, and so forces a rewind
-    /// of data that may need none. If it is skipped, the server starts without an upstream and is compared once it has
-    /// replayed its WAL. That is unsafe with an archive, from which it could get the new timeline first.
+    /// Whether single-user recovery may be skipped. It writes a checkpoint past the fork point, and
+    /// so forces a rewind of data that may need none. If it is skipped, the server starts without
+    /// an upstream and is compared once it has replayed its WAL. That is unsafe with an archive,
+    /// from which it could get the new timeline first.
     private boolean maySkipSingleUserRecovery() {
         return d.anotherMemberLeads(view) && !d.standbyCluster() && !d.seen.data().readsArchive();
     }
 
-    /// Waits for the leader's promotion, which determines the fork point. The wait is short, because it delays the
-    /// recovery of data that has diverged.
+    /// Waits for the leader's promotion, which determines the fork point. The wait is short,
+    /// because it delays the recovery of data that has diverged.
     private @Nullable Decision awaitPromotion() {
-        return RewindRules.canBeCompared(view, Upstreams.comparisonSource(d, view, view.leaderName()))
+        return RewindRules.canBeCompared(
+                                view, Upstreams.comparisonSource(d, view, view.leaderName()))
                         || d.hasLasted(d.memory.waits.waiting(), SUCCESSOR_WAIT)
                 ? null
                 : RewindRules.waitForLeader(d);
@@ -316,7 +324,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
                 && Timelines.relationToLeader(view, mine, end) == Relation.CONTAINED;
     }
 
-    /// Whether the data is that of a crashed primary, which must be consistent before it can be compared and rewound.
+    /// Whether the data is that of a crashed primary, which must be consistent before it can be
+    /// compared and rewound.
     private boolean needsCrashRecovery() {
         ControlData control = stopped.control();
         if (control == null || d.memory.start.crashRecoveryTried() || stopped.backupLabel()) {

@@ -116,8 +116,9 @@ public final class RewindRules {
         return null;
     }
 
-    /// Makes a stopped server wait for the leader's promotion for a limited time, because a rewind would have to stop
-    /// it again. It then starts without an upstream, so that it serves reads and can take over if the promotion fails.
+    /// Makes a stopped server wait for the leader's promotion for a limited time, because a rewind
+    /// would have to stop it again. It then starts without an upstream, so that it serves reads and
+    /// can take over if the promotion fails.
     static @Nullable Decision waitForLeader(DecisionContext d) {
         String problem = "the leader is not running as a primary yet";
         d.because(UNDECIDED + problem);
@@ -157,7 +158,8 @@ public final class RewindRules {
         }
         if (LocalProblems.canRewind(d.seen)) {
             if (mustWaitForStandbyLeader(d, view)) {
-                return d.skipBecause("not rewinding before the leader follows the source: " + reason);
+                return d.skipBecause(
+                        "not rewinding before the leader follows the source: " + reason);
             }
             PostgresTask rewind = new PostgresTask.Rewind(source);
             Decision pause = pauseAfterFailure(d, Rule.REWIND_FAILED, rewind);
@@ -177,9 +179,10 @@ public final class RewindRules {
         return null;
     }
 
-    /// Whether the standby leader must be rewound before this member. A member of a standby cluster is rewound to the
-    /// remote source, but streams from its leader, so it waits until that leader has left the abandoned timeline. This
-    /// also covers the start of a demotion, before the primary has recorded the [SiteHandover].
+    /// Whether the standby leader must be rewound before this member. A member of a standby cluster
+    /// is rewound to the remote source, but streams from its leader, so it waits until that leader
+    /// has left the abandoned timeline. This also covers the start of a demotion, before the
+    /// primary has recorded the [SiteHandover].
     private static boolean mustWaitForStandbyLeader(DecisionContext d, ClusterView view) {
         MemberStatus leader = view.leaderMember();
         if (!d.standbyCluster() || !d.anotherMemberLeads(view)) {
@@ -192,9 +195,9 @@ public final class RewindRules {
                         && leader.timeline().equals(d.seen.postgres().timeline()));
     }
 
-    /// Handles data that has the leader's timeline number from another promotion. PostgreSQL compares timelines by
-    /// number, so it would neither rewind nor refuse to stream, and would corrupt the data. This member must therefore
-    /// be reinitialized before it follows the leader.
+    /// Handles data that has the leader's timeline number from another promotion. PostgreSQL
+    /// compares timelines by number, so it would neither rewind nor refuse to stream, and would
+    /// corrupt the data. This member must therefore be reinitialized before it follows the leader.
     private static Decision sameNumberedBranch(DecisionContext d, Upstream source, String reason) {
         if (LocalProblems.mayCloneUnrewindable(d.seen)) {
             return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
@@ -237,8 +240,8 @@ public final class RewindRules {
                 : d.holdFor(Durations.shorter(left, d.loopWait()), rule, failed.problem());
     }
 
-    /// Whether the leader has completed its first checkpoint after promotion. Until then its control file still shows
-    /// the old timeline.
+    /// Whether the leader has completed its first checkpoint after promotion. Until then its
+    /// control file still shows the old timeline.
     private static boolean hasCheckpointed(@Nullable MemberStatus leader) {
         return leader == null || !Boolean.FALSE.equals(leader.checkpointAfterPromote());
     }

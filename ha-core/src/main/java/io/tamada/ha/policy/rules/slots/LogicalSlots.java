@@ -57,7 +57,8 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         SlotCopy attempt = attempt(missing, standby.server().postmasterStart());
         SlotCopy last = d.memory.standby.slotCopy();
         boolean claimed = d.memory.requests.awaitsRestartTurn();
-        // A copy would wait for WAL that this standby does not receive, and the member would refuse a reinitialization
+        // A copy would wait for WAL that this standby does not receive, and the member would refuse
+        // a reinitialization
         // meanwhile.
         if (!claimed && !standby.isStreaming() && !hasWalOf(missing)) {
             return d.skipBecause(
@@ -70,7 +71,8 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
                             .formatted(missing));
         }
         Upstream source = Upstreams.ofMember(leader);
-        // The slots are checked first, so that this member does not leave the synchronous standbys for a copy that
+        // The slots are checked first, so that this member does not leave the synchronous standbys
+        // for a copy that
         // would fail.
         if (!claimed) {
             if (!(d.outcome(Rule.CHECK_LOGICAL_SLOTS)
@@ -82,7 +84,8 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
             }
             if (result instanceof OrderResult.Failed(String problem)) {
                 d.memory.standby = d.memory.standby.withSlotCopy(attempt);
-                return d.skipBecause("logical slots %s cannot be copied: %s".formatted(missing, problem));
+                return d.skipBecause(
+                        "logical slots %s cannot be copied: %s".formatted(missing, problem));
             }
         }
         return RestartTurnRules.restartInTurn(
@@ -115,14 +118,15 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         return new SlotCopy(all, d.seen.now(), postmasterStart, anyNew ? 0 : restarts);
     }
 
-    /// Returns the delay before the next attempt: one cycle, which grows with repeated restarts for the same slots.
+    /// Returns the delay before the next attempt: one cycle, which grows with repeated restarts for
+    /// the same slots.
     private Duration pause(SlotCopy attempt) {
         long cycles = 1L << Math.clamp(attempt.restarts() - 1, 0, 10);
         return Durations.shorter(d.loopWait().multipliedBy(cycles), PAUSE_MAX);
     }
 
-    /// Checks whether the copied slots are safe to use. They are safe only once the leader retains, for this standby,
-    /// the catalog rows that they need.
+    /// Checks whether the copied slots are safe to use. They are safe only once the leader retains,
+    /// for this standby, the catalog rows that they need.
     ///
     /// @return null if all copies are safe, or the leader cannot be queried now
     public @Nullable Decision verifyCopies() {
@@ -164,7 +168,8 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
                     || position.isZero()) {
                 continue;
             }
-            // A copy that differs from the definition is replaced only if the leader's slot matches the definition.
+            // A copy that differs from the definition is replaced only if the leader's slot matches
+            // the definition.
             if (here == null
                     || here.lost()
                     || !SlotComparison.matchesDefinition(declared, here)

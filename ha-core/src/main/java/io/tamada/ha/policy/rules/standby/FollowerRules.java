@@ -61,8 +61,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         };
     }
 
-    /// Changes the upstream of a standby that is still starting. If it needs more WAL to become consistent, it would
-    /// wait forever for an upstream that is no longer the leader.
+    /// Changes the upstream of a standby that is still starting. If it needs more WAL to become
+    /// consistent, it would wait forever for an upstream that is no longer the leader.
     private @Nullable Decision starting(LocalPostgres.Starting starting) {
         Upstream wanted = Upstreams.wanted(d, view, leader);
         boolean waitsElsewhere =
@@ -77,7 +77,10 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         boolean pending = d.memory.rewind.isPending() && d.hasNotFired(Rule.FOLLOW);
         return d.firstIfAny(
                 () -> pending ? RewindRules.decide(d, view, leader) : null,
-                () -> awaitsPromotion || SharedHistory.needsComparisonFirst(d, wanted) ? null : changeUpstream(d, wanted));
+                () ->
+                        awaitsPromotion || SharedHistory.needsComparisonFirst(d, wanted)
+                                ? null
+                                : changeUpstream(d, wanted));
     }
 
     private @Nullable Decision standby(LocalPostgres.Standby standby) {
@@ -92,7 +95,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         scheduleComparisonIfNeeded(standby);
         boolean moves = !wanted.equals(standby.upstream());
         boolean awaitsPromotion = moves && scheduleComparison(wanted);
-        Decision rewind = d.memory.rewind.isUnresolved() ? RewindRules.decide(d, view, leader) : null;
+        Decision rewind =
+                d.memory.rewind.isUnresolved() ? RewindRules.decide(d, view, leader) : null;
         if (rewind instanceof Decision.Compare
                 || (rewind instanceof Decision.Begin && d.permits(rewind.rule()))) {
             return rewind;
@@ -110,11 +114,14 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                         moves && (awaitsPromotion || SharedHistory.needsComparisonFirst(d, wanted))
                                 ? awaitComparison()
                                 : null,
-                () -> moves ? changeUpstream(d, wanted) : new MissingWalRules(d, view, leader).decide());
+                () ->
+                        moves
+                                ? changeUpstream(d, wanted)
+                                : new MissingWalRules(d, view, leader).decide());
     }
 
-    /// Schedules a timeline comparison before the upstream is changed, because the last comparison was with an earlier
-    /// leader.
+    /// Schedules a timeline comparison before the upstream is changed, because the last comparison
+    /// was with an earlier leader.
     ///
     /// @return whether the comparison must wait for the leader's promotion
     private boolean scheduleComparison(Upstream wanted) {
@@ -124,7 +131,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                 || SharedHistory.leaderKeyShowsAllWal(d, view)) {
             return false;
         }
-        boolean promoted = RewindRules.canBeCompared(view, Upstreams.comparisonSource(d, view, leader));
+        boolean promoted =
+                RewindRules.canBeCompared(view, Upstreams.comparisonSource(d, view, leader));
         if (promoted) {
             d.memory.rewind = d.memory.rewind.requireComparison();
         }
@@ -132,7 +140,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     }
 
     private Decision awaitComparison() {
-        // Polling is fast at first because commits may wait for this standby, but slow once a comparison has run,
+        // Polling is fast at first because commits may wait for this standby, but slow once a
+        // comparison has run,
         // because each one opens a connection to the leader.
         Duration again =
                 d.hasNotFired(Rule.COMPARE_WITH_LEADER)
@@ -148,8 +157,9 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                                 "timelines must be compared before streaming starts"));
     }
 
-    /// Resumes paused WAL replay. PostgreSQL 14 and later pauses replay when a parameter is lower than on the primary.
-    /// A delayed standby stays paused, because an operator pauses it to rescue data.
+    /// Resumes paused WAL replay. PostgreSQL 14 and later pauses replay when a parameter is lower
+    /// than on the primary. A delayed standby stays paused, because an operator pauses it to rescue
+    /// data.
     private @Nullable Decision resumeReplay(LocalPostgres.Standby standby) {
         if (standby.replayPaused()
                 && !d.seen.facts().delaysReplay()
@@ -164,7 +174,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     /// Schedules a timeline comparison if the leader is on a newer timeline or another branch, or
     /// streaming does not start.
     private void scheduleComparisonIfNeeded(LocalPostgres.Standby standby) {
-        // The leader's member key shows another branch even before the promotion. An open stream does not disprove
+        // The leader's member key shows another branch even before the promotion. An open stream
+        // does not disprove
         // that, because a diverged standby receives the rest of its timeline again and again.
         boolean elsewhere =
                 Timelines.relationToLeader(view, d.seen.data().lineage(), standby.position())
@@ -208,8 +219,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         return null;
     }
 
-    /// Whether this standby streams from the current primary, so that commits may depend on it. Right after a failover
-    /// no standby does.
+    /// Whether this standby streams from the current primary, so that commits may depend on it.
+    /// Right after a failover no standby does.
     private static boolean streamsFromPrimary(DecisionContext d) {
         MemberStatus leader = d.storedView().leaderMember();
         return leader != null
@@ -249,8 +260,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                 next, d.standbyCluster() ? Rule.FOLLOWS_STANDBY_LEADER : Rule.FOLLOWS, leader);
     }
 
-    /// Returns the time until the next cycle. Cycles run more often after a change, so that other members see the
-    /// result quickly.
+    /// Returns the time until the next cycle. Cycles run more often after a change, so that other
+    /// members see the result quickly.
     private Duration nextCycleDelay(boolean settled) {
         d.memory.waits = d.memory.waits.withSettled(d.seen, settled);
         return settled
@@ -258,8 +269,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                 : d.hasLasted(d.memory.waits.unsettled(), FAST_POLLING_TIME) ? SOON : VERY_SOON;
     }
 
-    /// Whether the standby is in a steady state: it should have no upstream, or it streams on the leader's timeline and
-    /// is not a copy that is still catching up.
+    /// Whether the standby is in a steady state: it should have no upstream, or it streams on the
+    /// leader's timeline and is not a copy that is still catching up.
     private boolean isSettled() {
         if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)
                 || Upstreams.wanted(d, view, leader).isNone()) {

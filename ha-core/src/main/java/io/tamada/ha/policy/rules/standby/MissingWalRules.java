@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// data may be needed.
 public record MissingWalRules(DecisionContext d, ClusterView view, MemberName leader) {
 
-    /// How long to wait if there is an archive, which may still supply WAL that the upstream has removed.
+    /// How long to wait if there is an archive, which may still supply WAL that the upstream has
+    /// removed.
     private static final Duration ARCHIVE_WAIT = Duration.ofMinutes(10);
 
     /// @return null if the data is kept
@@ -55,8 +56,8 @@ public record MissingWalRules(DecisionContext d, ClusterView view, MemberName le
         return RewindRules.reinitialize(d, Rule.CLONE_FOR_MISSING_WAL, source, missing.problem());
     }
 
-    /// Compares the timelines before a reinitialization. Diverged data may contain the only copy of some commits, and
-    /// is handled by the rewind rules.
+    /// Compares the timelines before a reinitialization. Diverged data may contain the only copy of
+    /// some commits, and is handled by the rewind rules.
     private @Nullable Decision compareTimelines() {
         if (d.memory.rewind instanceof RewindState.Unsuspected) {
             d.memory.rewind = d.memory.rewind.requireComparison();
@@ -84,9 +85,9 @@ public record MissingWalRules(DecisionContext d, ClusterView view, MemberName le
         return waitForOtherMembers();
     }
 
-    /// Returns why another member is reinitialized first; null if none is. Members are reinitialized one at a time, in
-    /// name order. Each publishes that it lacks WAL for one ttl before it starts, so members that start later know
-    /// about it.
+    /// Returns why another member is reinitialized first; null if none is. Members are
+    /// reinitialized one at a time, in name order. Each publishes that it lacks WAL for one ttl
+    /// before it starts, so members that start later know about it.
     private @Nullable String waitForOtherMembers() {
         for (MemberStatus other : view.members().values()) {
             boolean goesFirst =

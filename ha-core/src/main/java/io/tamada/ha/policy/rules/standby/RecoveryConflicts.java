@@ -10,7 +10,8 @@ import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Cancels the queries on a standby whose recovery conflicts keep the whole cluster from committing.
+/// Cancels the queries on a standby whose recovery conflicts keep the whole cluster from
+/// committing.
 ///
 /// PostgreSQL opens a stream only when it has replayed the WAL that it has, and replay waits for
 /// conflicting queries for up to `max_standby_streaming_delay`.
@@ -26,8 +27,8 @@ public final class RecoveryConflicts {
                 : null;
     }
 
-    /// Cancels conflicting queries during an election, because a restarted standby has no vote until it has replayed
-    /// its local WAL.
+    /// Cancels conflicting queries during an election, because a restarted standby has no vote
+    /// until it has replayed its local WAL.
     public static @Nullable Decision endForElection(DecisionContext d, ClusterView view) {
         return !d.paused()
                         && Candidates.isSyncActive(d, view)

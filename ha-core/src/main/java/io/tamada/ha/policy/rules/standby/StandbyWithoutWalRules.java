@@ -32,7 +32,8 @@ public final class StandbyWithoutWalRules {
         if (until != null
                 && (source == null || (isStreaming(source) && d.seen.now() - until >= 0))) {
             d.memory.standby =
-                    d.memory.standby.withStream(stream.withBypassUntil(null).withRepairAttempt(d.seen.now()));
+                    d.memory.standby.withStream(
+                            stream.withBypassUntil(null).withRepairAttempt(d.seen.now()));
             return;
         }
         if (!d.permits(Rule.REWIND)
@@ -53,7 +54,8 @@ public final class StandbyWithoutWalRules {
                 && Upstreams.isRunning(view, leader)) {
             d.because("no WAL received from " + preferred + ": streaming from the leader instead");
             long end = d.seen.now() + (isStreaming(source) ? BYPASS_DURATION.toNanos() : 0);
-            d.memory.standby = d.memory.standby.withStream(d.memory.standby.stream().withBypassUntil(end));
+            d.memory.standby =
+                    d.memory.standby.withStream(d.memory.standby.stream().withBypassUntil(end));
         }
     }
 

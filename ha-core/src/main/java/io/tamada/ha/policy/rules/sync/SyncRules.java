@@ -59,7 +59,8 @@ public record SyncRules(DecisionContext d, ClusterView view) {
                 return new SyncStep.Await(expected + " to connect");
             }
         }
-        // No member can be promoted while `/sync` lists no standbys, so the first write of the key already lists them.
+        // No member can be promoted while `/sync` lists no standbys, so the first write of the key
+        // already lists them.
         SyncState from =
                 key.isActive() || found.active().isEmpty()
                         ? key
@@ -88,9 +89,9 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         return returning.isEmpty() ? step : new SyncStep.Await(returning + " to catch up");
     }
 
-    /// Removes the standbys of sites that `synchronous_cross_site` excludes from the key. Strict mode keeps waiting for
-    /// its last standbys, but these must not acknowledge commits. The others stay in the key only if each of them has
-    /// every commit.
+    /// Removes the standbys of sites that `synchronous_cross_site` excludes from the key. Strict
+    /// mode keeps waiting for its last standbys, but these must not acknowledge commits. The others
+    /// stay in the key only if each of them has every commit.
     private SyncState withoutExcludedSites(SyncState key) {
         SiteOrder sites = SiteOrder.of(d);
         Set<MemberName> rest = new TreeSet<>(key.standbys());
@@ -125,13 +126,15 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         };
     }
 
-    /// Updates the timeouts of stalled synchronous standbys, and warns about those that are replaced.
+    /// Updates the timeouts of stalled synchronous standbys, and warns about those that are
+    /// replaced.
     private void updateStalls(LocalPostgres.Primary p) {
         Stalls.Update update =
                 d.memory
                         .replication
                         .stalls()
-                        .afterObservation(d.seen, p.position(), SyncCandidates.eligible(d, view, p));
+                        .afterObservation(
+                                d.seen, p.position(), SyncCandidates.eligible(d, view, p));
         d.memory.replication = d.memory.replication.with(update.next());
         for (MemberName standby : update.givenUp()) {
             d.warn(
@@ -140,7 +143,8 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         }
     }
 
-    /// Whether the server supports quorum commit. Versions before 10 would not restart with `ANY` in their configuration.
+    /// Whether the server supports quorum commit. Versions before 10 would not restart with `ANY`
+    /// in their configuration.
     private static boolean supportsQuorumCommit(LocalPostgres postgres) {
         LocalPostgres.Server server = postgres.running();
         return server != null && server.version() >= 100_000;
@@ -158,7 +162,8 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         // The key may have been deleted without a response, and changing the setting may fail.
         // Commits would then keep waiting for standbys that are no longer managed.
         boolean named =
-                d.wasApplied(Rule.SYNC_OFF) || !d.memory.replication.sync().equals(SyncMemory.UNKNOWN);
+                d.wasApplied(Rule.SYNC_OFF)
+                        || !d.memory.replication.sync().equals(SyncMemory.UNKNOWN);
         if (named && d.hasNotFired(Rule.SYNC_NAMES_OFF)) {
             return setNames(Rule.SYNC_NAMES_OFF, userConfiguredNames());
         }

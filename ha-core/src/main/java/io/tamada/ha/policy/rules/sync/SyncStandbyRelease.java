@@ -11,8 +11,8 @@ import io.tamada.ha.policy.rules.DecisionContext;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the leader to remove this member from the synchronous standbys before it stops, so that commits do not wait for
-/// it.
+/// Asks the leader to remove this member from the synchronous standbys before it stops, so that
+/// commits do not wait for it.
 public final class SyncStandbyRelease {
 
     private static final Duration SOON = Duration.ofMillis(200);
@@ -21,8 +21,9 @@ public final class SyncStandbyRelease {
 
     private SyncStandbyRelease() {}
 
-    /// Whether a rewind or a reinitialization must wait, because another standby could not be elected without this
-    /// member's position. The leader removes this member from `/sync` once the other standby streams.
+    /// Whether a rewind or a reinitialization must wait, because another standby could not be
+    /// elected without this member's position. The leader removes this member from `/sync` once the
+    /// other standby streams.
     ///
     /// @param since when the wait began; null if it has not
     public static boolean mustKeepData(DecisionContext d, ClusterView view, @Nullable Long since) {

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// The leader's rules from the stop of the old primary until the new data is in place. Any failure rolls the upgrade
-/// back.
+/// The leader's rules from the stop of the old primary until the new data is in place. Any failure
+/// rolls the upgrade back.
 record ConversionRules(DecisionContext d, UpgradeActions act, UpgradeRecord record) {
 
     /// How long clients wait for a standby that the upgrade needs.
@@ -80,9 +80,10 @@ record ConversionRules(DecisionContext d, UpgradeActions act, UpgradeRecord reco
                 : act.await(lacking + " to replay the shutdown checkpoint");
     }
 
-    /// Returns a group of standbys of which at least one must still stop at the shutdown checkpoint. One group is the
-    /// standby that is held for a rollback. In strict synchronous mode the linked standbys are another, because without
-    /// one no commit could complete until a standby is cloned.
+    /// Returns a group of standbys of which at least one must still stop at the shutdown
+    /// checkpoint. One group is the standby that is held for a rollback. In strict synchronous mode
+    /// the linked standbys are another, because without one no commit could complete until a
+    /// standby is cloned.
     private List<MemberName> lackingStandbys() {
         Plan plan = record.plan();
         return Stream.of(

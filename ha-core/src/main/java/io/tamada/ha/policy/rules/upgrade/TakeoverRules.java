@@ -32,8 +32,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The rules that start a primary of the other major version: the upgraded leader, or the successor in a takeover. The
-/// upgrade record names that member, so there is no election.
+/// The rules that start a primary of the other major version: the upgraded leader, or the successor
+/// in a takeover. The upgrade record names that member, so there is no election.
 record TakeoverRules(DecisionContext d, UpgradeActions act, UpgradeRecord record) {
     private static final Duration START_ATTEMPT = Duration.ofMinutes(1);
     private static final PostgresTask START_PRIMARY = new PostgresTask.StartPrimary(START_ATTEMPT);
@@ -104,8 +104,8 @@ record TakeoverRules(DecisionContext d, UpgradeActions act, UpgradeRecord record
                         () -> act.blocked("the old data is missing", UpgradeActions.SOON));
     }
 
-    /// Waits until every member has reported that its server has stopped. For an absent member that has fencing, the
-    /// expiry of any lease that it could hold is sufficient.
+    /// Waits until every member has reported that its server has stopped. For an absent member that
+    /// has fencing, the expiry of any lease that it could hold is sufficient.
     private @Nullable Decision awaitFencing() {
         List<MemberName> unknown = UpgradeCommands.notStopped(record, act.view());
         if (unknown.isEmpty() || (!record.unfenced() && act.haveOtherLeasesExpired())) {
@@ -137,16 +137,17 @@ record TakeoverRules(DecisionContext d, UpgradeActions act, UpgradeRecord record
                 });
     }
 
-    /// Runs the announce step. If commits were discarded, the step also removes the logical slots, so a running standby
-    /// is stopped first because it would keep them.
+    /// Runs the announce step. If commits were discarded, the step also removes the logical slots,
+    /// so a running standby is stopped first because it would keep them.
     private Decision announce() {
         boolean stops =
                 !record.isLossless() && !(d.seen.postgres() instanceof LocalPostgres.Primary);
         return d.first(() -> stops ? stop() : null, () -> act.run(UpgradeTask.ANNOUNCE));
     }
 
-    /// Rewrites the keys in the DCS for the cluster of the other major version, in which only this member has all
-    /// commits. `/initialize` is written last, so it shows that the other keys have been changed.
+    /// Rewrites the keys in the DCS for the cluster of the other major version, in which only this
+    /// member has all commits. `/initialize` is written last, so it shows that the other keys have
+    /// been changed.
     private @Nullable Decision switchKeys() {
         ClusterView view = act.view();
         Rule rule = Rule.UPGRADE_SWITCHES_KEY;
@@ -171,8 +172,8 @@ record TakeoverRules(DecisionContext d, UpgradeActions act, UpgradeRecord record
                 : d.overwrite(rule, new DcsEntry.Initialize(record.target()), "initialize");
     }
 
-    /// Starts the successor as a standby and promotes it. Even a former primary begins a new timeline, because an
-    /// absent member may have more WAL on the previous one.
+    /// Starts the successor as a standby and promotes it. Even a former primary begins a new
+    /// timeline, because an absent member may have more WAL on the previous one.
     private Decision promote() {
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary _ -> act.advance(record.takenOver());

@@ -36,7 +36,8 @@ record UpgradeActions(DecisionContext d, ClusterView view) {
 
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);
 
-    /// How long a running rewind may take before it is cancelled. An interrupted rewind leaves no usable data.
+    /// How long a running rewind may take before it is cancelled. An interrupted rewind leaves no
+    /// usable data.
     private static final Duration REWIND_WAIT = Duration.ofMinutes(2);
 
     UpgradeView upgrade() {
@@ -81,7 +82,8 @@ record UpgradeActions(DecisionContext d, ClusterView view) {
         return blocked("waiting for " + what, SOON);
     }
 
-    /// Waits for the leader's work without raising an alarm, because the leader raises one itself if it stalls.
+    /// Waits for the leader's work without raising an alarm, because the leader raises one itself
+    /// if it stalls.
     Decision awaitLeader(String what) {
         if (!d.seen.anotherMemberLeads(d.seen.viewOrEmpty())) {
             return await(what);
@@ -126,7 +128,10 @@ record UpgradeActions(DecisionContext d, ClusterView view) {
         return d.first(
                 () -> task.replacesData() ? stop(Rule.UPGRADE_STOPS, STOP) : null,
                 () -> backOff(task.title(), task.title()),
-                () -> d.withMessage(new Decision.BeginStep(Rule.valueOf("UPGRADE_" + task.name()), step)));
+                () ->
+                        d.withMessage(
+                                new Decision.BeginStep(
+                                        Rule.valueOf("UPGRADE_" + task.name()), step)));
     }
 
     Decision begin(Rule rule, PostgresTask task) {
@@ -142,7 +147,8 @@ record UpgradeActions(DecisionContext d, ClusterView view) {
                         () -> d.begin(rule, task));
     }
 
-    /// Delays the retry of a step, for twice as long each time. Retries are not reported as progress.
+    /// Delays the retry of a step, for twice as long each time. Retries are not reported as
+    /// progress.
     private @Nullable Decision backOff(String title, String activity) {
         UpgradeState.Attempt last = d.memory.upgrade.attempts().get(title);
         if (last == null) {
@@ -178,7 +184,8 @@ record UpgradeActions(DecisionContext d, ClusterView view) {
 
     // ---- the DCS
 
-    /// Whether the rule may write. After a failed write in this cycle it may not, because the view may be outdated.
+    /// Whether the rule may write. After a failed write in this cycle it may not, because the view
+    /// may be outdated.
     boolean mayWrite(Rule rule) {
         return d.hasNotFired(rule) || d.wasApplied(rule);
     }
@@ -197,8 +204,8 @@ record UpgradeActions(DecisionContext d, ClusterView view) {
         return write(Rule.UPGRADE_ABANDONED, record.abandoned(reason), reason);
     }
 
-    /// Writes this member's progress to the upgrade record. A member outside the plan reports only that it has stopped
-    /// for a takeover, so that the record does not grow.
+    /// Writes this member's progress to the upgrade record. A member outside the plan reports only
+    /// that it has stopped for a takeover, so that the record does not grow.
     @Nullable Decision report(UpgradeRecord record, Progress reached) {
         boolean listed =
                 reached == Progress.STOPPED
@@ -216,8 +223,8 @@ record UpgradeActions(DecisionContext d, ClusterView view) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    /// Acquires the lease; returns null once it is held and the upgrade record has been read again since it was
-    /// granted.
+    /// Acquires the lease; returns null once it is held and the upgrade record has been read again
+    /// since it was granted.
     @Nullable Decision acquire() {
         if (d.seen.lease() != null) {
             return d.wasGranted(Rule.UPGRADE_ACQUIRES) ? nextCycleAfter(AT_ONCE) : null;
@@ -229,8 +236,8 @@ record UpgradeActions(DecisionContext d, ClusterView view) {
         return d.acquire(Rule.UPGRADE_ACQUIRES, LeaseRequest.Mode.IF_FREE);
     }
 
-    /// Stops the server, and then releases a leader key that names this member. No WAL position is published, because
-    /// it may belong to the other major version.
+    /// Stops the server, and then releases a leader key that names this member. No WAL position is
+    /// published, because it may belong to the other major version.
     @Nullable Decision stopAndReleaseLease() {
         return view.leader().isHeldBy(d.me()) && d.hasNotFired(Rule.UPGRADE_RELEASES)
                 ? d.first(

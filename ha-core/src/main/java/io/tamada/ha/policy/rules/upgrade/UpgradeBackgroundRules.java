@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// stops, and once the member has the cluster's version again.
 ///
 /// @param leads whether this member is the primary, holds the lease and has nothing else to do
-record UpgradeBackgroundRules(DecisionContext d, UpgradeActions act, UpgradeRecord record, boolean leads) {
+record UpgradeBackgroundRules(
+        DecisionContext d, UpgradeActions act, UpgradeRecord record, boolean leads) {
 
     /// Returns the next decision; null if there is nothing to do until the upgrade record changes.
     @Nullable Decision decide() {
@@ -63,8 +64,8 @@ record UpgradeBackgroundRules(DecisionContext d, UpgradeActions act, UpgradeReco
                 : null;
     }
 
-    /// Makes the first commit on the new version and records its position. This is repeated if a failover has lost the
-    /// recorded commit.
+    /// Makes the first commit on the new version and records its position. This is repeated if a
+    /// failover has lost the recorded commit.
     private @Nullable Decision commit() {
         if (!leads
                 || !act.upgrade().hasNewVersion()
@@ -80,8 +81,8 @@ record UpgradeBackgroundRules(DecisionContext d, UpgradeActions act, UpgradeReco
                 : act.run(UpgradeTask.COMMIT);
     }
 
-    /// Removes old data whose table files are linked into the new version, because it can never be started again. If
-    /// this fails, the clean-up reports it.
+    /// Removes old data whose table files are linked into the new version, because it can never be
+    /// started again. If this fails, the clean-up reports it.
     private @Nullable Decision removeLinkedOldData() {
         return isLinked() && act.result(UpgradeTask.FREE.title()) == null
                 ? act.run(UpgradeTask.FREE)
@@ -114,8 +115,9 @@ record UpgradeBackgroundRules(DecisionContext d, UpgradeActions act, UpgradeReco
                 };
     }
 
-    /// Removes the files that the upgrade has left. Intact old data is kept until the new data has replayed the first
-    /// commit. The catalogs are kept until every standby that is present has copied them.
+    /// Removes the files that the upgrade has left. Intact old data is kept until the new data has
+    /// replayed the first commit. The catalogs are kept until every standby that is present has
+    /// copied them.
     private @Nullable Decision cleanUp() {
         if (record.phase() != Phase.FINISHED) {
             return null;
@@ -137,8 +139,8 @@ record UpgradeBackgroundRules(DecisionContext d, UpgradeActions act, UpgradeReco
                 : null;
     }
 
-    /// Reports the wait for a leader to clone from. The failover rules see this member as empty, but the data that it
-    /// has set aside may be the cluster's last copy.
+    /// Reports the wait for a leader to clone from. The failover rules see this member as empty,
+    /// but the data that it has set aside may be the cluster's last copy.
     private @Nullable Decision awaitSource() {
         boolean setAside =
                 record.phase() == Phase.ROLLED_BACK

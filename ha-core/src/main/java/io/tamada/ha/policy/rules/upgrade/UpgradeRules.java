@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides what a member does about a major upgrade.
 ///
-/// The point of no return is the write of [Phase#OPENING] to the upgrade record. Before it, any member may roll the
-/// upgrade back and nothing is lost. After it, a member with the old data becomes the leader only in a takeover, which
-/// first stops the other version on all members.
+/// The point of no return is the write of [Phase#OPENING] to the upgrade record. Before it, any
+/// member may roll the upgrade back and nothing is lost. After it, a member with the old data
+/// becomes the leader only in a takeover, which first stops the other version on all members.
 public final class UpgradeRules {
     private final DecisionContext d;
     private final ClusterView view;
@@ -113,8 +113,8 @@ public final class UpgradeRules {
                 this::phase);
     }
 
-    /// Hands control back to the failover rules. A lease that was acquired without an election is dropped, and must be
-    /// reacquired as after a restart of the agent.
+    /// Hands control back to the failover rules. A lease that was acquired without an election is
+    /// dropped, and must be reacquired as after a restart of the agent.
     private Decision resume() {
         if (d.seen.lease() != null
                 && d.memory.lease.needsVerification()
@@ -126,7 +126,8 @@ public final class UpgradeRules {
         return d.holdFor(UpgradeActions.AT_ONCE, Rule.UPGRADE_RESUMES_FAILOVER);
     }
 
-    /// Shuts the agent down without publishing a WAL position, which may belong to the other major version.
+    /// Shuts the agent down without publishing a WAL position, which may belong to the other major
+    /// version.
     private @Nullable Decision leave() {
         if (!d.seen.leaving()) {
             return null;
@@ -148,8 +149,8 @@ public final class UpgradeRules {
                         why);
     }
 
-    /// Handles an unreachable DCS. A primary is kept running or stopped as usual, but no server is started to serve
-    /// reads.
+    /// Handles an unreachable DCS. A primary is kept running or stopped as usual, but no server is
+    /// started to serve reads.
     private @Nullable Decision outage() {
         if (!(d.seen.store() instanceof StoreAnswer.Silent(String problem))) {
             d.memory.steppingDown = null;
@@ -160,7 +161,8 @@ public final class UpgradeRules {
                 : act.blocked("the DCS is unreachable", UpgradeActions.SOON);
     }
 
-    /// Ensures in every phase that a server accepts writes only while it holds the lease and fencing is active.
+    /// Ensures in every phase that a server accepts writes only while it holds the lease and
+    /// fencing is active.
     private @Nullable Decision fence() {
         boolean mine = view.leader().isHeldBy(d.me());
         if (d.seen.lease() != null && !mine) {
@@ -170,7 +172,9 @@ public final class UpgradeRules {
             return null;
         }
         if (d.seen.lease() != null) {
-            return d.seen.task() instanceof TaskView.Running ? null : LeaderRules.activateFencing(d);
+            return d.seen.task() instanceof TaskView.Running
+                    ? null
+                    : LeaderRules.activateFencing(d);
         }
         if (mine && d.hasNotFired(Rule.UPGRADE_ACQUIRES)) {
             return act.acquire();
@@ -181,9 +185,9 @@ public final class UpgradeRules {
                 : null;
     }
 
-    /// Rolls back an upgrade that has not reached the point of no return, if its leader has lost the lease or the
-    /// cluster is paused. In maintenance mode an operator may start a server manually, which would make the shutdown
-    /// checkpoint outdated.
+    /// Rolls back an upgrade that has not reached the point of no return, if its leader has lost
+    /// the lease or the cluster is paused. In maintenance mode an operator may start a server
+    /// manually, which would make the shutdown checkpoint outdated.
     private @Nullable Decision abandon() {
         UpgradeRecord record = upgrade.record();
         if (record == null || !record.phase().isTentative()) {
@@ -203,8 +207,9 @@ public final class UpgradeRules {
         return d.paused() ? act.abandon(record, "the cluster was paused") : null;
     }
 
-    /// Records in the upgrade record whether fencing is suspended, for as long as a takeover is possible. Maintenance
-    /// mode disarms the lease guard, and an agent that is stopped then leaves its server running.
+    /// Records in the upgrade record whether fencing is suspended, for as long as a takeover is
+    /// possible. Maintenance mode disarms the lease guard, and an agent that is stopped then leaves
+    /// its server running.
     private @Nullable Decision trackFencing(boolean leads) {
         UpgradeRecord record = upgrade.record();
         if (record == null || record.newId() == null || record.unfenced() == d.paused()) {
@@ -222,7 +227,8 @@ public final class UpgradeRules {
                 : null;
     }
 
-    /// Waits for the running step, and cancels a long one if the phase has changed, as in a rollback.
+    /// Waits for the running step, and cancels a long one if the phase has changed, as in a
+    /// rollback.
     private @Nullable Decision superviseStep() {
         UpgradeView.Run run = upgrade.running();
         if (run == null) {
@@ -305,8 +311,8 @@ public final class UpgradeRules {
         };
     }
 
-    /// Undoes the upgrade on this member. Upgraded data stays in place until there is a primary to clone. A member that
-    /// gets its old data back keeps its lease.
+    /// Undoes the upgrade on this member. Upgraded data stays in place until there is a primary to
+    /// clone. A member that gets its old data back keeps its lease.
     private Decision rolledBack(UpgradeRecord record) {
         boolean losesData = !record.isLossless() && upgrade.hasNewVersion();
         return d.first(

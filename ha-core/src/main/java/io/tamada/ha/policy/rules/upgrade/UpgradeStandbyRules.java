@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// The rules of a member that has the old version while the cluster moves to the new one.
 record UpgradeStandbyRules(DecisionContext d, UpgradeActions act, UpgradeRecord record) {
 
-    /// How long a standby may take to replay the shutdown checkpoint. After that it is cloned instead of reusing its
-    /// table files.
+    /// How long a standby may take to replay the shutdown checkpoint. After that it is cloned
+    /// instead of reusing its table files.
     private static final Duration REPLAY_WAIT = Duration.ofMinutes(2);
 
-    /// Stops at the shutdown checkpoint and waits for the leader. A member outside the plan keeps running until the new
-    /// primary is about to start.
+    /// Stops at the shutdown checkpoint and waits for the leader. A member outside the plan keeps
+    /// running until the new primary is about to start.
     Decision awaitLeader() {
         boolean opening = record.phase() == Phase.OPENING;
         return d.first(
@@ -63,7 +63,9 @@ record UpgradeStandbyRules(DecisionContext d, UpgradeActions act, UpgradeRecord 
                 && !act.phaseHasLasted(REPLAY_WAIT)) {
             return act.blocked(
                     "replaying the shutdown checkpoint",
-                    act.phaseHasLasted(UpgradeActions.SOON) ? UpgradeActions.SOON : UpgradeActions.VERY_SOON);
+                    act.phaseHasLasted(UpgradeActions.SOON)
+                            ? UpgradeActions.SOON
+                            : UpgradeActions.VERY_SOON);
         }
         return d.firstIfAny(
                 () -> act.stop(Rule.UPGRADE_STOPS_OLD, UpgradeActions.STOP),
@@ -75,8 +77,8 @@ record UpgradeStandbyRules(DecisionContext d, UpgradeActions act, UpgradeRecord 
                                 : act.run(UpgradeTask.PARK));
     }
 
-    /// Whether this standby stopped exactly at the shutdown checkpoint. After a takeover this is never assumed, because
-    /// a standby may have replayed more than its last restartpoint shows.
+    /// Whether this standby stopped exactly at the shutdown checkpoint. After a takeover this is
+    /// never assumed, because a standby may have replayed more than its last restartpoint shows.
     private boolean isAtCheckpoint() {
         LocalState.Work work = act.local().work();
         Checkpoint own = work == null ? null : work.checkpoint();
@@ -119,7 +121,8 @@ record UpgradeStandbyRules(DecisionContext d, UpgradeActions act, UpgradeRecord 
         if (isAtCheckpoint() && role() != Role.CLONE && act.failure(UpgradeTask.LINK) == null) {
             return act.run(UpgradeTask.LINK);
         }
-        // The clone waits for the first commit. A delayed standby would replay that commit late unless its copy already
+        // The clone waits for the first commit. A delayed standby would replay that commit late
+        // unless its copy already
         // has it.
         return act.hasPrimary() && (record.firstCommit() != null || record.analyzed())
                 ? act.run(UpgradeTask.SET_ASIDE)
