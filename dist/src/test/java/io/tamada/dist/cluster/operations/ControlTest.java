@@ -348,8 +348,8 @@ class ControlTest {
                     switchover --force --candidate pg9        | Error: Member pg9 does not exist in cluster demo or is tagged as nofailover
                     switchover --force --scheduled tomorrow   | Error: Unable to parse scheduled timestamp (tomorrow). It should be in an unambiguous format (e.g. ISO 8601)
                     switchover --force --leader pg9           | Error: Member pg9 is not the leader of cluster demo
-                    switchover nobody --force                 | Error: This cluster has no leader
-                    reinit whole pg9 --force                  | Error: No replica among provided members
+                    switchover nobody --force                 | Error: Cluster 'nobody' does not exist in the DCS
+                    reinit demo pg9 --force                   | Error: No replica among provided members
                     """)
     void bad_input_is_one_line_and_changes_nothing(String arguments, String error)
             throws Exception {
