@@ -57,13 +57,19 @@ final class ServerFactsCheck implements ServerCheck {
                         && !(asPrimary(settings, "archive_command", running.get(1))
                                         + asPrimary(settings, "archive_library", running.get(2)))
                                 .isBlank();
-        last =
-                new Result(
-                        archives,
-                        Values.bool(asPrimary(settings, "ssl", running.get(3))).orElse(false),
-                        server.isPrimary() ? null : applyDelay(server),
-                        server.isPrimary() ? server.sql().one(LAST_ARCHIVED) : null,
-                        accessVersion(server));
+        boolean tls = Values.bool(asPrimary(settings, "ssl", running.get(3))).orElse(false);
+        String delay = server.isPrimary() ? null : applyDelay(server);
+        Result before = last;
+        String archived = before == null ? null : before.lastArchived();
+        String version = before == null ? null : before.accessVersion();
+        try {
+            archived = server.isPrimary() ? server.sql().one(LAST_ARCHIVED) : null;
+            version = accessVersion(server);
+        } finally {
+            // These queries can fail for a role with fewer privileges. The settings are still
+            // known.
+            last = new Result(archives, tls, delay, archived, version);
+        }
         return List.of();
     }
 
