@@ -72,7 +72,7 @@ public final class PostgresManager implements PostgresControl {
     private final Job flushes;
     private final Job fileMaintenance;
 
-    /// The result of the last [#probe]; null before the first.
+    /// The result of the last [#look]; null before the first.
     private volatile Probes.@Nullable ProbedState lastProbe;
 
     /// Creates a manager with local settings. They override the `postgresql` section of the dynamic
@@ -271,7 +271,7 @@ public final class PostgresManager implements PostgresControl {
         return false;
     }
 
-    /// Kills the children of a dead postmaster, if the last [#probe] has found any.
+    /// Kills the children of a dead postmaster, if the last [#look] has found any.
     ///
     /// For internal use by the HA engine.
     ///
@@ -356,7 +356,7 @@ public final class PostgresManager implements PostgresControl {
         return parts.instance.data().hasData() && !parts.instance.files().areManaged();
     }
 
-    /// Whether the server rejected the superuser's name or password in the last [#probe].
+    /// Whether the server rejected the superuser's name or password in the last [#look].
     ///
     /// For internal use by the HA engine.
     ///

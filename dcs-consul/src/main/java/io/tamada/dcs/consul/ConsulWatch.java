@@ -87,7 +87,8 @@ final class ConsulWatch implements AutoCloseable {
     ///
     /// @param index the index for the next query
     /// @param atNanos when the response arrived; the keys were current at that time
-    /// @param unnumbered the number of writes with an unknown index when the query started
+    /// @param writesWithoutIndexAtStart the number of writes with an unknown index when the query
+    ///   started
     private record QueryResponse(
             long index, List<Entry> entries, long atNanos, long writesWithoutIndexAtStart) {
         Map<String, Revision> revisions() {
