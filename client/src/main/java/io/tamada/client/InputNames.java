@@ -11,11 +11,6 @@ public interface InputNames {
         return "maxGap";
     }
 
-    /// Returns the name of a switchover's candidate.
-    default String candidate() {
-        return "a candidate";
-    }
-
     /// Returns the names of the inputs of which a standby cluster needs one.
     default String standbySource() {
         return "host, port or restoreCommand";

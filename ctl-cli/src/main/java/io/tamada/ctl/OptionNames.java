@@ -10,11 +10,6 @@ final class OptionNames implements InputNames {
     }
 
     @Override
-    public String candidate() {
-        return "--candidate";
-    }
-
-    @Override
     public String standbySource() {
         return "--host, --port or --restore-command";
     }

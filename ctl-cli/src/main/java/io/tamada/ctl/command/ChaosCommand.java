@@ -8,7 +8,6 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.chaos.ChaosFault;
 import io.tamada.ctl.chaos.ChaosReport;
 import io.tamada.ctl.chaos.ChaosRun;
-import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.sql.SqlClient;
@@ -21,6 +20,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,7 +30,6 @@ import picocli.CommandLine.Parameters;
             "Injects faults into the leader of a TEST cluster under write load. Reports the write downtime and the number of lost acknowledged rows for each fault, and checks the guarantees of the cluster.",
             "Requires 'chaos: allowed' in the dynamic configuration, and a PostgreSQL superuser (by default the configured one). Exits with 1 if a guarantee was violated."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl edit-config testing -s chaos=allowed --force",
             "  tamadactl -c node.yml chaos testing",
@@ -72,12 +71,7 @@ final class ChaosCommand extends CtlCommand {
     @Option(names = "--password", description = "Prompt for the superuser password.")
     private boolean password;
 
-    @Option(
-            names = {"-f", "--format"},
-            paramLabel = "FORMAT",
-            defaultValue = "pretty",
-            description = "Output format: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
-    private OutputFormat format = OutputFormat.PRETTY;
+    @Mixin private FormatOption output = new FormatOption();
 
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
@@ -124,13 +118,13 @@ final class ChaosCommand extends CtlCommand {
         }
         console()
                 .print(
-                        format.render(
-                                table(report.results(), format.isPretty()),
+                        output.format.render(
+                                table(report.results(), output.format.isPretty()),
                                 "",
                                 false,
                                 ctl.width()));
         List<Verdict> verdicts = report.verdicts();
-        if (format.isPretty()) {
+        if (output.format.isPretty()) {
             console().print(VerdictText.text(verdicts, Colors.of(ctl.host())));
         }
         passed = verdicts.stream().noneMatch(Verdict::isProblem);

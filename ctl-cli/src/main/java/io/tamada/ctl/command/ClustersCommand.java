@@ -3,27 +3,20 @@ package io.tamada.ctl.command;
 import io.tamada.client.ClusterSummary;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 
 @Command(
         name = "clusters",
         description = "Lists the clusters in the DCS, with the leader and the health of each.",
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl clusters", "  tamadactl -c node.yml clusters -f json"})
 final class ClustersCommand extends CtlCommand {
 
-    @Option(
-            names = {"-f", "--format"},
-            paramLabel = "FORMAT",
-            defaultValue = "pretty",
-            description = "Output format: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
-    private OutputFormat format = OutputFormat.PRETTY;
+    @Mixin private FormatOption output = new FormatOption();
 
     ClustersCommand(Ctl ctl) {
         super(ctl);
@@ -31,7 +24,10 @@ final class ClustersCommand extends CtlCommand {
 
     @Override
     protected Outcome execute() {
-        console().print(format.render(table(ctl.clients().clusters()), "", false, ctl.width()));
+        console()
+                .print(
+                        output.format.render(
+                                table(ctl.clients().clusters()), "", false, ctl.width()));
         return Outcome.DONE;
     }
 

@@ -13,7 +13,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         description = "Prints a shell completion script.",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  source <(tamadactl completion bash)",
             "  source <(tamadactl completion zsh)",

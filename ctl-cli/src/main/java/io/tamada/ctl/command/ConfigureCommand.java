@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
         name = "configure",
         description =
                 "Creates a configuration file for tamadactl with the DCS address and the cluster name.",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl configure",
             "  tamadactl configure -d 10.0.0.1:2379 -n /service/ --scope batman --force"

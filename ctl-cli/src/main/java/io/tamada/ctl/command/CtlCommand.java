@@ -12,8 +12,10 @@ import io.tamada.ctl.terminal.Console;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
 
 /// The base class of all commands.
+@Command(footerHeading = "%nExamples:%n")
 public abstract class CtlCommand implements Callable<Integer> {
 
     /// The reasons that mean that a member or the DCS has rejected a request, or that it has not

@@ -6,20 +6,12 @@ import io.tamada.ctl.Ctl;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "demote-cluster",
         description = "Demotes the cluster to a standby cluster.",
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl demote-cluster batman --host 10.1.0.1 --port 5432"})
-final class DemoteClusterCommand extends CtlCommand {
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
+final class DemoteClusterCommand extends ClusterCommand {
 
     @Option(names = "--host", paramLabel = "HOST", description = "Host of the remote primary.")
     private @Nullable String host;

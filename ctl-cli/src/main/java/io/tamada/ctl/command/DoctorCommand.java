@@ -14,10 +14,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "doctor",
@@ -25,21 +23,11 @@ import picocli.CommandLine.Parameters;
             "Checks a running cluster for problems and risks, and suggests fixes. Changes nothing.",
             "Exits with 0 if all checks pass, 3 if there are only warnings, and 1 if there are problems."
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl doctor batman", "  tamadactl doctor batman --json"})
-final class DoctorCommand extends CtlCommand {
+final class DoctorCommand extends GroupCommand {
 
     private static final int PROBLEMS = 1;
     private static final int WARNINGS = 3;
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
 
     @Option(names = "--json", description = "Print the results as a JSON array.")
     private boolean json;

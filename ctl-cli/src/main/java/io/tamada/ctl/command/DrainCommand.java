@@ -13,7 +13,6 @@ import picocli.CommandLine.Parameters;
             "Takes a member out of elections, synchronous replication and read balancing, before work on its host.",
             "Switches over first if the member leads, and returns when all this is in effect. Refuses if commits would block."
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl drain batman pg1"})
 final class DrainCommand extends TagsCommand {
 

@@ -26,12 +26,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "edit-config",
         description = "Changes the dynamic configuration of a cluster.",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl edit-config batman",
             "  tamadactl edit-config batman -s loop_wait=5 -p max_connections=200 --force",
@@ -40,19 +38,10 @@ import picocli.CommandLine.Parameters;
             "  tamadactl edit-config batman -p shared_preload_libraries=auto_explain --check",
             "  tamadactl edit-config batman --undo"
         })
-final class EditConfigCommand extends CtlCommand {
+final class EditConfigCommand extends GroupCommand {
 
     private static final String STDIN = "-";
     private static final int CONTEXT_LINES = 3;
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
 
     @Option(
             names = {"-q", "--quiet"},

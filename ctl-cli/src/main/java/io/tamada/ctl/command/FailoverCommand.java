@@ -13,7 +13,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "failover",
@@ -21,21 +20,11 @@ import picocli.CommandLine.Parameters;
             "Promotes a member whether or not the cluster has a leader.",
             "Commits that the candidate has not received are lost. On a healthy cluster, use 'switchover'."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl failover batman --candidate pg1",
             "  tamadactl failover batman --candidate pg1 --force"
         })
-final class FailoverCommand extends CtlCommand {
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
+final class FailoverCommand extends GroupCommand {
 
     @Option(names = "--candidate", paramLabel = "NAME", description = "Member to promote.")
     private @Nullable String candidate;

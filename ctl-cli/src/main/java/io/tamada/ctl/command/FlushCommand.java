@@ -22,7 +22,6 @@ import picocli.CommandLine.Spec;
         name = "flush",
         customSynopsis = "tamadactl flush [OPTIONS] [CLUSTER] [MEMBER...] restart|switchover",
         description = "Cancels scheduled restarts or a scheduled switchover.",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl flush batman restart",
             "  tamadactl flush batman pg1 restart",
@@ -84,10 +83,7 @@ final class FlushCommand extends CtlCommand {
         List<String> names = addressed.members();
         MemberChoice choice =
                 MemberChoice.among(ctl, ctl.open(addressed.cluster(), group), role, names);
-        List<MemberStatus> chosen =
-                names.isEmpty()
-                        ? choice.candidates()
-                        : choice.named(names, "'" + role.text() + "'");
+        List<MemberStatus> chosen = choice.namedOrAll(names);
         MemberChoice.confirm(
                 ctl, force, "flush", Prompt.FLUSH.text(ctl, MemberChoice.names(chosen)));
         Outcome outcome = Outcome.DONE;

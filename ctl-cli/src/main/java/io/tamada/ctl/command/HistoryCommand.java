@@ -5,24 +5,20 @@ import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
 import io.tamada.ha.model.TimelineHistory;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Mixin;
 
 @Command(
         name = "history",
         description =
                 "Shows the failover and switchover history: where each timeline ended, and the new leader.",
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl history batman", "  tamadactl history batman -f json"})
-final class HistoryCommand extends CtlCommand {
+final class HistoryCommand extends GroupCommand {
 
     private static final String NO_TARGET = "no recovery target specified";
 
@@ -34,21 +30,7 @@ final class HistoryCommand extends CtlCommand {
                     Table.Column.left("Timestamp"),
                     Table.Column.left("New Leader"));
 
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
-
-    @Option(
-            names = {"-f", "--format"},
-            paramLabel = "FORMAT",
-            defaultValue = "pretty",
-            description = "Output format: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
-    private OutputFormat format = OutputFormat.PRETTY;
+    @Mixin private FormatOption output = new FormatOption();
 
     HistoryCommand(Ctl ctl) {
         super(ctl);
@@ -61,10 +43,10 @@ final class HistoryCommand extends CtlCommand {
         List<TimelineHistory.Switch> switches =
                 Objects.requireNonNullElse(seen.view().history(), TimelineHistory.EMPTY).switches();
         Table table = table(switches);
-        if (format.isPretty() && !ctl.asPatronictl() && !switches.isEmpty()) {
+        if (output.format.isPretty() && !ctl.asPatronictl() && !switches.isEmpty()) {
             table = withKinds(switches, kinds(target, seen));
         }
-        console().print(format.render(table, "", false, ctl.width()));
+        console().print(output.format.render(table, "", false, ctl.width()));
         return Outcome.DONE;
     }
 

@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description = "Shows the members of clusters: role, state, timeline, positions and lag.",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl list",
             "  tamadactl list batman -e -W",
@@ -53,12 +52,7 @@ final class ListCommand extends CtlCommand {
             description = "Print a timestamp before the table.")
     private boolean timestamp;
 
-    @Option(
-            names = {"-f", "--format"},
-            paramLabel = "FORMAT",
-            defaultValue = "pretty",
-            description = "Output format: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
-    private OutputFormat format = OutputFormat.PRETTY;
+    @Mixin private FormatOption output = new FormatOption();
 
     @Mixin private WatchOptions watch = new WatchOptions();
 
@@ -69,14 +63,19 @@ final class ListCommand extends CtlCommand {
     @Override
     protected Outcome execute() {
         watch.repeat(
-                ctl, () -> show(ctl, clusters, group, timestamp, format.isPretty(), this::text));
+                ctl,
+                () -> show(ctl, clusters, group, timestamp, output.format.isPretty(), this::text));
         return Outcome.DONE;
     }
 
     private String text(MemberTable table) {
-        Table rows = table.table(false, extended, format.isPretty(), site);
+        Table rows = table.table(false, extended, output.format.isPretty(), site);
         return render(
-                ctl, format, rows, table.header(), extended ? Integer.MAX_VALUE : ctl.width());
+                ctl,
+                output.format,
+                rows,
+                table.header(),
+                extended ? Integer.MAX_VALUE : ctl.width());
     }
 
     /// Renders the table. In the `tsv` format of `patronictl`, a row with several reasons for a

@@ -54,6 +54,11 @@ public record MemberChoice(
         return later -> members.stream().anyMatch(m -> m.name().equals(later.name()));
     }
 
+    /// Like [#named], but returns all candidates if there are no names.
+    List<MemberStatus> namedOrAll(List<String> names) {
+        return names.isEmpty() ? candidates : named(names, "'" + role.text() + "'");
+    }
+
     /// Returns the candidates with these names. Other names cause an error, or only a warning for
     /// `patronictl`.
     ///

@@ -3,27 +3,15 @@ package io.tamada.ctl.command;
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "pause",
         description =
                 "Enables maintenance mode: disables automatic failover and leaves PostgreSQL as it is until 'resume'.",
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl pause batman --wait"})
-final class PauseCommand extends CtlCommand {
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
+final class PauseCommand extends GroupCommand {
 
     @Option(names = "--wait", description = "Wait until all members have applied the change.")
     private boolean wait;

@@ -13,7 +13,6 @@ import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
 import io.tamada.ctl.sql.SqlClient;
 import io.tamada.ctl.sql.SqlValues;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.io.libpq.LibpqEnvironment;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,40 +23,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "query",
         description = "Runs SQL on a member's PostgreSQL.",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl query batman -U postgres -d postgres -c 'select pg_is_in_recovery()'",
             "  tamadactl query batman -m pg1 --password -U app -f report.sql --format json"
         })
-final class QueryCommand extends CtlCommand {
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Option(
-            names = {"-r", "--role"},
-            paramLabel = "ROLE",
-            converter = RoleFilter.Converter.class,
-            completionCandidates = RoleFilter.Candidates.class,
-            description = "Use a member with this role: ${COMPLETION-CANDIDATES}; default leader.")
-    private @Nullable RoleFilter role;
-
-    @Option(
-            names = {"-m", "--member"},
-            paramLabel = "NAME",
-            description = "Use this member.")
-    private @Nullable String member;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
+final class QueryCommand extends OneMemberCommand {
 
     @Option(
             names = {"-d", "--dbname"},
@@ -113,7 +87,7 @@ final class QueryCommand extends CtlCommand {
 
     @Override
     protected Outcome execute() {
-        OneMember.check(role, member);
+        checkRoleOrMember();
         if (file != null && command != null) {
             throw new CtlError("--file and --command are mutually exclusive options");
         }
@@ -155,8 +129,7 @@ final class QueryCommand extends CtlCommand {
     }
 
     private Outcome runOnce(ClusterClient target, String sql, @Nullable String secret) {
-        MemberStatus found = OneMember.find(read(target), role, member);
-        ServerAddress address = found == null ? null : ServerAddress.of(found.connUrl());
+        ServerAddress address = address(read(target));
         SqlClient client =
                 new SqlClient(
                         given(database, "PGDATABASE"),

@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "reinit",
         description = "Reinitializes replicas: discards their data and clones it again.",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl reinit batman pg1",
             "  tamadactl reinit batman pg1 pg2 --force --wait"

@@ -9,7 +9,6 @@ import io.tamada.client.Reason;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.MemberTable;
-import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
 import io.tamada.ctl.terminal.Dialogue;
 import io.tamada.ctl.terminal.Prompt;
@@ -17,6 +16,7 @@ import io.tamada.ha.model.MemberName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,7 +26,6 @@ import picocli.CommandLine.Parameters;
             "Deletes all keys of a cluster from the DCS. The PostgreSQL data is not changed.",
             "Members that are still running will create their keys again."
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl remove batman"})
 final class RemoveCommand extends CtlCommand {
 
@@ -41,12 +40,7 @@ final class RemoveCommand extends CtlCommand {
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
 
-    @Option(
-            names = {"-f", "--format"},
-            paramLabel = "FORMAT",
-            defaultValue = "pretty",
-            description = "Output format: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
-    private OutputFormat format = OutputFormat.PRETTY;
+    @Mixin private FormatOption output = new FormatOption();
 
     RemoveCommand(Ctl ctl) {
         super(ctl);
@@ -61,9 +55,9 @@ final class RemoveCommand extends CtlCommand {
         Operation<ClusterSnapshot> removal = target.prepare().removeCluster();
         ClusterSnapshot view = removal.plan();
         MemberTable table = MemberTable.of(target, List.of(view), ctl.host().zone());
-        Table rows = table.table(false, false, format.isPretty());
-        console().print(ListCommand.render(ctl, format, rows, table.header(), ctl.width()));
-        if (format.isPretty()) {
+        Table rows = table.table(false, false, output.format.isPretty());
+        console().print(ListCommand.render(ctl, output.format, rows, table.header(), ctl.width()));
+        if (output.format.isPretty()) {
             ctl.showFooter(table, table::footer);
         }
         Dialogue dialogue = ctl.dialogue();

@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
             "Removes a stopped member, with its replication slots and its voter in the embedded DCS.",
             "Waits until the member is known to be down and no commit depends on it, and can be repeated. The member may need a new clone if it returns."
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl remove-member batman pg2"})
 final class RemoveMemberCommand extends CtlCommand {
 

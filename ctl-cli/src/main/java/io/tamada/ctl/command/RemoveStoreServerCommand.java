@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
             "Removes a failed voter from the embedded DCS cluster.",
             "The quorum is then computed without it. A new voter joins when it is started."
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl -c node.yml remove-store-server 10.0.0.3:2222"})
 final class RemoveStoreServerCommand extends CtlCommand {
 

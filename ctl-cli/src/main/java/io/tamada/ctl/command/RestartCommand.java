@@ -20,7 +20,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restart",
@@ -28,36 +27,13 @@ import picocli.CommandLine.Parameters;
             "Restarts PostgreSQL on members one at a time, immediately or at a scheduled time.",
             "If a member fails to start, the remaining members are not restarted."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl restart batman",
             "  tamadactl restart batman pg1 --force",
             "  tamadactl restart batman --rolling --dry-run",
             "  tamadactl restart batman --pending --scheduled 2027-01-01T03:00+01:00"
         })
-final class RestartCommand extends CtlCommand {
-
-    @Parameters(
-            index = "0",
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Parameters(
-            index = "1..*",
-            paramLabel = "MEMBER",
-            arity = "0..*",
-            description = "Default: all members with the given role.")
-    private List<String> members = List.of();
-
-    @Option(
-            names = {"-r", "--role"},
-            paramLabel = "ROLE",
-            converter = RoleFilter.Converter.class,
-            completionCandidates = RoleFilter.Candidates.class,
-            description = "Only members with this role: ${COMPLETION-CANDIDATES}; default any.")
-    private RoleFilter role = RoleFilter.ANY;
+final class RestartCommand extends MembersCommand {
 
     @Option(
             names = "--rolling",
@@ -95,21 +71,13 @@ final class RestartCommand extends CtlCommand {
             description = "Startup timeout, for example 30 or 5min.")
     private @Nullable String timeout;
 
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
-
-    @Option(names = "--force", description = "Do not ask for confirmation.")
-    private boolean force;
-
     RestartCommand(Ctl ctl) {
         super(ctl);
     }
 
     @Override
     protected Outcome execute() {
-        CommandTarget addressed = CommandTarget.resolve(ctl, cluster, members, group);
-        cluster = addressed.cluster();
-        members = addressed.members();
+        resolveArguments();
 
         if (rolling) {
             return rollingRestart();
@@ -119,10 +87,7 @@ final class RestartCommand extends CtlCommand {
         }
         ClusterClient target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, role, members);
-        List<MemberStatus> chosen =
-                members.isEmpty()
-                        ? choice.candidates()
-                        : choice.named(members, "'" + role.text() + "'");
+        List<MemberStatus> chosen = choice.namedOrAll(members);
         String when = scheduled;
         if (when == null && !force) {
             when =

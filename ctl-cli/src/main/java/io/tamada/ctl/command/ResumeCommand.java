@@ -3,26 +3,14 @@ package io.tamada.ctl.command;
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "resume",
         description = "Disables maintenance mode and resumes automatic failover.",
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl resume batman --wait"})
-final class ResumeCommand extends CtlCommand {
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
+final class ResumeCommand extends GroupCommand {
 
     @Option(names = "--wait", description = "Wait until all members have applied the change.")
     private boolean wait;

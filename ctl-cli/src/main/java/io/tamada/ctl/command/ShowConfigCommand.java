@@ -6,26 +6,13 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "show-config",
         description = "Shows the dynamic configuration of a cluster.",
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl show-config batman"})
-final class ShowConfigCommand extends CtlCommand {
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
+final class ShowConfigCommand extends GroupCommand {
 
     ShowConfigCommand(Ctl ctl) {
         super(ctl);

@@ -7,19 +7,16 @@ import io.tamada.ctl.output.Table;
 import io.tamada.ha.dcs.StoreServers;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Mixin;
 
 @Command(
         name = "store-servers",
         description = {
             "Lists the voters of the embedded DCS cluster.",
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl -c node.yml store-servers"})
-public final class StoreServersCommand extends CtlCommand {
+public final class StoreServersCommand extends ClusterCommand {
 
     private static final List<Table.Column> COLUMNS =
             List.of(
@@ -27,18 +24,7 @@ public final class StoreServersCommand extends CtlCommand {
                     Table.Column.left("Role"),
                     Table.Column.left("State"));
 
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Option(
-            names = {"-f", "--format"},
-            paramLabel = "FORMAT",
-            defaultValue = "pretty",
-            description = "Output format: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
-    private OutputFormat format = OutputFormat.PRETTY;
+    @Mixin private FormatOption output = new FormatOption();
 
     StoreServersCommand(Ctl ctl) {
         super(ctl);
@@ -46,7 +32,8 @@ public final class StoreServersCommand extends CtlCommand {
 
     @Override
     protected Outcome execute() {
-        console().print(text(ctl.observe(cluster, null).storeServers(), format, ctl.width()));
+        console()
+                .print(text(ctl.observe(cluster, null).storeServers(), output.format, ctl.width()));
         return Outcome.DONE;
     }
 

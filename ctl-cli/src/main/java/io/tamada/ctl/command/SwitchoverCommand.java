@@ -17,13 +17,11 @@ import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "switchover",
         description =
                 "Moves the primary role to another member without data loss, immediately or at a scheduled time.",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl switchover batman",
             "  tamadactl switchover batman --leader pg0 --candidate pg1 --force",
@@ -31,16 +29,7 @@ import picocli.CommandLine.Parameters;
             "  tamadactl switchover batman --dry-run",
             "  tamadactl switchover batman --max-gap 5s --force"
         })
-final class SwitchoverCommand extends CtlCommand {
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
+final class SwitchoverCommand extends GroupCommand {
 
     @Option(
             names = {"--leader", "--primary"},

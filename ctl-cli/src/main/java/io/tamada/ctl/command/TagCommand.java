@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
             "Sets or removes tags of a member in the dynamic configuration, where they override those in its file.",
             "The member may be down. Otherwise the command returns when the member has applied them."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl tag batman pg1 noloadbalance=true",
             "  tamadactl tag batman pg1 --unset noloadbalance"

@@ -14,7 +14,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "topology",
         description = "Shows the members of clusters as a replication tree.",
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl topology batman", "  tamadactl topology batman -w 5"})
 final class TopologyCommand extends CtlCommand {
 

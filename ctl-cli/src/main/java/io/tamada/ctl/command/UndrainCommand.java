@@ -15,7 +15,6 @@ import picocli.CommandLine.Parameters;
             "Takes a drained member back once it streams again.",
             "The member keeps its other tags. If it does not come back in time, it stays drained."
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl undrain batman pg1"})
 final class UndrainCommand extends TagsCommand {
 

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "upgrade",
@@ -27,22 +26,15 @@ import picocli.CommandLine.Parameters;
             "The agents carry it out, and go on if this command ends.",
             "Exits with 0 on success, 1 if it is refused or rolled back, and 4 if the result is not known yet."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl upgrade batman --bin-dir /usr/lib/postgresql/18/bin --check",
             "  tamadactl upgrade batman --bin-dir /usr/lib/postgresql/18/bin",
             "  tamadactl upgrade batman --finish"
         })
-final class UpgradeCommand extends CtlCommand {
+final class UpgradeCommand extends ClusterCommand {
 
     private static final String SLOTS =
             " Any logical slots are dropped: their consumers get an error, and must be resynchronized.";
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
 
     @Option(
             names = "--bin-dir",

@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
         name = "version",
         description =
                 "Shows the version of tamadactl and, if a cluster is given, the versions of its members.",
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl version", "  tamadactl version batman pg0"})
 final class VersionCommand extends CtlCommand {
 

@@ -12,10 +12,7 @@ import io.tamada.ha.dcs.Subscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "watch",
@@ -23,9 +20,8 @@ import picocli.CommandLine.Parameters;
             "Monitors a cluster continuously: members, replication lag, running tasks and recent changes.",
             "Updates as soon as the DCS changes. Press Ctrl-C to exit. Without a terminal, prints one line for each change."
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  tamadactl watch batman", "  tamadactl watch batman >> changes.log"})
-final class WatchCommand extends CtlCommand {
+final class WatchCommand extends GroupCommand {
 
     /// The interval for polling the members, even if the DCS has not changed.
     private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -34,15 +30,6 @@ final class WatchCommand extends CtlCommand {
     private static final String REST_OF_LINE = "\033[K";
     private static final String REST_OF_SCREEN = "\033[J";
     private static final String CLEAR = "\033[2J";
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
 
     WatchCommand(Ctl ctl) {
         super(ctl);

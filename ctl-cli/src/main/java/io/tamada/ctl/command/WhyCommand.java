@@ -20,7 +20,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "why",
@@ -28,19 +27,12 @@ import picocli.CommandLine.Parameters;
             "Explains which member is the leader and why, or why there is no leader.",
             "Prints a one-screen summary of the decision journals of the members. --all, --since and --seen list the journal entries."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl why batman",
             "  tamadactl why batman --all",
             "  tamadactl why batman --member pg0 --since 15min"
         })
-final class WhyCommand extends CtlCommand {
-
-    @Parameters(
-            paramLabel = "CLUSTER",
-            arity = "0..1",
-            description = "Cluster name. Default: the configured scope.")
-    private @Nullable String cluster;
+final class WhyCommand extends GroupCommand {
 
     @Option(
             names = {"-m", "--member"},
@@ -56,9 +48,6 @@ final class WhyCommand extends CtlCommand {
             paramLabel = "SPAN",
             description = "List the entries of this period, for example 90s, 15min or 2h.")
     private @Nullable String since;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
 
     @Option(
             names = "--seen",

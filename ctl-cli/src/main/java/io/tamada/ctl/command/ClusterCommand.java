@@ -1,0 +1,19 @@
+package io.tamada.ctl.command;
+
+import io.tamada.ctl.Ctl;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Parameters;
+
+/// A command whose only argument is the cluster name.
+abstract class ClusterCommand extends CtlCommand {
+
+    @Parameters(
+            paramLabel = "CLUSTER",
+            arity = "0..1",
+            description = "Cluster name. Default: the configured scope.")
+    @Nullable String cluster;
+
+    ClusterCommand(Ctl ctl) {
+        super(ctl);
+    }
+}
