@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// No public method of the client or the node is left untried. A call from `tamadactl` or `tamada`
-/// counts, because their tests assert what each command does.
+/// Every public method of the client and the node is called by a test. A call from `tamadactl` or
+/// `tamada` is enough, because their tests assert what each command does.
 @Tag("slow")
 class ApiUseTest {
 

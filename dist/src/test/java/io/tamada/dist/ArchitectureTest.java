@@ -48,12 +48,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Who may depend on whom: between modules, and between the packages of `ha-core`. Think first,
-/// then change a table.
+/// Checks the dependencies between modules and between packages, and which code may kill, delete or
+/// start threads. The tables are the design, so change one only on purpose.
 class ArchitectureTest {
 
-    /// What each module's code may use of ours. Test scope is free, run-time scope is only for
-    /// backends.
+    /// The modules that each module may depend on. Test dependencies are not restricted, and only
+    /// DCS backends may be run-time dependencies.
     private static final Map<String, Set<String>> MODULES =
             Map.ofEntries(
                     Map.entry("ha-core", Set.of()),
@@ -147,9 +147,9 @@ class ArchitectureTest {
     private static final Set<String> OUTSIDE_A_MEMBER =
             Set.of("jdbc", "testkit", "testkit-cluster", "harness", "simulator", "benchmarks");
 
-    /// The packages of `ha-core`, each with those that it may use. The empty name is
-    /// `io.tamada.ha`, what users touch: the agent, and the plain values that go in and out of it,
-    /// which the two inner packages therefore know as well.
+    /// The packages of `ha-core`, each with those that it may use. The empty name is the public
+    /// package `io.tamada.ha`. It holds the agent and its value types, which the inner packages
+    /// also use.
     private static final Map<String, Set<String>> PACKAGES =
             Map.ofEntries(
                     Map.entry("settings", Set.of()),
@@ -307,8 +307,8 @@ class ArchitectureTest {
                     "LockFiles.removeIf",
                     "Promotion.signalPromotion");
 
-    /// Of what users touch, only the agent reaches the machinery, and the machinery does not know
-    /// the agent.
+    /// In the public package, only the agent may use `runtime`, and `runtime` does not use the
+    /// agent.
     private static final String AGENT = "io.tamada.ha.HaAgent";
 
     private static final String CORE = "io.tamada.ha";
@@ -386,7 +386,8 @@ class ArchitectureTest {
         });
     }
 
-    /// What an operator can do, a program can then do, and each test of a command tests the API.
+    /// This ensures that a program can do whatever an operator can, and that each test of a command
+    /// also tests the API.
     @Test
     void tamadactl_reaches_a_cluster_only_through_the_public_client() throws IOException {
         JavaClasses tool = code("ctl-cli");
@@ -695,7 +696,7 @@ class ArchitectureTest {
                                 .isEmpty());
     }
 
-    /// The policy is a pure function: whatever it knows, it was given.
+    /// The policy is a pure function: all of its input is in the observation.
     @Test
     void the_policy_uses_no_clock_thread_file_logger_or_randomness() {
         DescribedPredicate<JavaClass> effects =

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// The unpacked distribution's programs and PostgreSQL's, run as processes of their own.
+/// Runs the programs of the unpacked distribution and of PostgreSQL as separate processes.
 final class BadInputProgram implements AutoCloseable {
 
     private static final long SECONDS_MAX = 60;

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The program as users have it, given what can't work: one line that says what to do, exit code 1,
-/// and nothing was touched.
+/// Given unusable input, the shipped program prints one line that says what to do, exits with code
+/// 1, and changes nothing.
 @Tag("integration")
 class BadInputTest {
 

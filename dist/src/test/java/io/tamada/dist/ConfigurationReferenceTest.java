@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// `docs/reference/configuration.md` is printed from the catalogue of settings, with all stores
-/// that there are. Run with `-Dscenarios.rewrite` to write it anew, and read the difference.
+/// `docs/reference/configuration.md` is generated from the catalog of settings, including those of
+/// all DCS backends. Run with `-Dscenarios.rewrite` to regenerate it, and review the diff.
 class ConfigurationReferenceTest {
 
     @Test

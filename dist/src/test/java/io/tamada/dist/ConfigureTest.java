@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The file that `tamadactl configure` writes leads to the store.
+/// With the file that `tamadactl configure` writes, `tamadactl` can reach the DCS.
 @Tag("integration")
 class ConfigureTest {
 

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The distribution's programs, called by Patroni's names with files that Patroni runs with.
+/// The distribution's programs work when they are called by Patroni's names, with Patroni's
+/// configuration files.
 @Tag("integration")
 @Tag("full")
 class DropInTest {

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The configurations that the distribution brings as examples are right, and there is one for each
-/// store.
+/// The sample configurations in the distribution are valid, and there is one for each DCS backend.
 class ExampleConfigurationsTest {
 
     private static final Path FOLDER = SourceTree.TOP.resolve("dist/src/main/dist/examples");

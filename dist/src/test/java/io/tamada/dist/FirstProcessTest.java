@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The launcher as process 1 of a container without an init, with a program in place of the JVM.
+/// Runs the launcher as process 1 of a container without an init process. A stub replaces the JVM.
 class FirstProcessTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

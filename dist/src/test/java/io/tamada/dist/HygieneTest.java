@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// What no compiler checks: clocks only behind their port, no notes to self, nothing of one
-/// machine, links that lead somewhere.
+/// Checks rules that the compiler cannot: clocks are read only through `TimeSource`, no file has
+/// notes about unfinished work or paths of a developer's machine, and no link is broken.
 class HygieneTest {
 
     private static final Pattern CLOCK =
@@ -59,12 +59,12 @@ class HygieneTest {
                     Map.entry("testing/tools/", "programs that watch a cluster from outside"),
                     Map.entry("examples/", "programs of strangers, who have no ports for clocks"));
 
-    /// With a `#` right before it, it is what a generated configuration leaves to its reader.
+    /// A marker directly after `#` is allowed: generated configurations use it for values that the
+    /// user must fill in.
     private static final Pattern NOTE_TO_SELF =
             Pattern.compile("\\b(TO" + "DO|(?<!#)FIX" + "ME|XX" + "X)\\b");
 
-    /// Paths and servers that exist for one person only. A product runs from anywhere and downloads
-    /// from wherever it is told to.
+    /// Paths and servers that exist only on one developer's machine or network.
     private static final Pattern ONE_MACHINE =
             Pattern.compile(
                     "(?<![\\w$}.])/(work|root|home/\\w+|Users/\\w+)/"

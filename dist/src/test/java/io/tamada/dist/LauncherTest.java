@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What the launcher starts, and what it says when it can't. A program that tells its arguments
-/// takes the JVM's place.
+/// Checks the command line with which the launcher script starts Java, and its errors if it cannot.
+/// A stub that prints its arguments replaces the JVM.
 class LauncherTest {
 
     private static final Path SOURCES = Path.of("src/main/dist");

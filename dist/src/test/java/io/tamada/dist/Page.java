@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A page of the documentation, as its readers follow it.
+/// A page of the documentation, whose commands a test follows.
 ///
 /// @param name of a file in `docs/`
 public record Page(String name) {

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Whoever writes a command into the documentation has to say who runs it: above each block of them
-/// stands `<!-- run by NAME -->`, a test or a program of `dev/`, or `<!-- not run: REASON -->`.
+/// Each block of commands in the documentation says what tests it. The line above it is either
+/// `<!-- run by NAME -->`, which names a test or a program of `dev/`, or `<!-- not run: REASON
+/// -->`.
 class PagesTest {
 
     /// Their commands come from the programs' own help.

@@ -10,7 +10,7 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 import org.xml.sax.SAXException;
 
-/// A POM as it is written, nothing inherited or resolved.
+/// The contents of a POM file, without inheritance or resolved properties.
 record Pom(Element project) {
 
     static Pom read(Path directory) {

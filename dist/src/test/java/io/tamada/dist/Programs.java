@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Where the programs are that tests start.
+/// Locates the programs that tests start.
 public final class Programs {
 
     private Programs() {}

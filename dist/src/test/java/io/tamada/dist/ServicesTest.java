@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// On the class path only `META-INF/services` counts, on the module path only `provides`: both must
-/// say the same.
+/// `META-INF/services` and `provides` must declare the same services, because Java reads only the
+/// first on the class path, and only the second on the module path.
 class ServicesTest {
 
     @Test

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// In the place of Patroni in an image of Spilo's kind: the configuration that the image writes,
-/// its scripts, and the command that its supervisor gives.
+/// Tamada replaces Patroni in an image like Spilo, with the configuration that the image generates,
+/// its scripts, and its supervisor's command line.
 @Tag("integration")
 class SpiloTest {
 

@@ -1,5 +1,5 @@
-/// Tests that look at all modules together: their list, their arrows, their services, their
-/// tidiness.
+/// Tests of the project as a whole: the list of modules, their dependencies and services, and the
+/// conventions for source files.
 @NullMarked
 package io.tamada.dist;
 

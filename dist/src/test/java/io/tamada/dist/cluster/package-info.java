@@ -1,5 +1,5 @@
-/// Tests with whole clusters of the unpacked distribution, as users have them: several agents, real
-/// PostgreSQL, and what stands before them.
+/// Tests that run whole clusters from the unpacked distribution: several agents, real PostgreSQL
+/// servers, and the proxies and poolers in front of them.
 @NullMarked
 package io.tamada.dist.cluster;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/// The callback that tags an instance and its volumes, before doubles of Amazon's interfaces.
+/// Tests the callback that tags an instance and its volumes, against fakes of the AWS APIs.
 @EnabledIf(
         value = "io.tamada.dist.integrations.Integrations#hasCurl",
         disabledReason = "curl is not installed")

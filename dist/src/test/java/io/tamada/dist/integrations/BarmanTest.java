@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/// Restoring and switching through a double of Barman's interface.
+/// Tests the restore and the configuration switch against a fake of Barman's API.
 @EnabledIf(
         value = "io.tamada.dist.integrations.Integrations#hasCurl",
         disabledReason = "curl is not installed")

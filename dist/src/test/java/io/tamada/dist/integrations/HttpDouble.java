@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Stands for another program's HTTP interface, and keeps what it was asked.
+/// A fake of another program's HTTP API, which records the requests that it receives.
 final class HttpDouble implements AutoCloseable {
 
     /// @param authorization the header, empty when there was none

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Alerts, dashboard and the virtual address's configuration.
+/// Checks the shipped alerts, the dashboard and the configuration for a virtual IP address.
 class MonitoringTest {
 
     private static final Pattern METRIC = Pattern.compile("\\b(patroni|tamada)_[a-z_]+\\b");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Replicas from WAL-G's backups, with a script in place of WAL-G before a real server.
+/// Creates replicas from WAL-G backups of a real server. A script replaces WAL-G.
 @Tag("integration")
 class WalGTest {
 

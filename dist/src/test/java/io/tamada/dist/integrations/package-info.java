@@ -1,5 +1,5 @@
-/// What the distribution brings for other programs, tried with these programs or with doubles of
-/// their interfaces.
+/// Tests of the distribution's files for other programs, run with those programs or with fakes of
+/// their APIs.
 @NullMarked
 package io.tamada.dist.integrations;
 

@@ -25,8 +25,7 @@ final class RecheckedStatus {
         Deadline by = Deadline.after(context.time(), TIMEOUT);
         if (last.postgres() instanceof LocalPostgres.Primary seen) {
             // A primary that does not respond is still reported as a primary, which keeps the other
-            // members from taking
-            // over.
+            // members from taking over.
             LocalPostgres now = context.postgres().recheck(seen, by);
             return now == null ? last : with(last, now, null);
         }

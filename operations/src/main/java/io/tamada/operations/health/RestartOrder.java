@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One position in the restart order. Some parameters must not be lower on a standby than on its
-/// primary, so standbys restart last when one is lowered. For any other change, the standbys
-/// restart first.
+/// One step in the order in which members restart to apply changed parameters. Some parameters must
+/// not be lower on a standby than on its primary, so standbys restart last when one is lowered. For
+/// any other change, the standbys restart first.
 ///
-/// @param member a standby restarts twice if there are changes of both kinds
+/// @param member the member to restart; a standby appears twice if there are changes of both kinds
 /// @param restartedPrimary the primary whose WAL record of the lowered value the standby must
 ///   replay first; null if there is nothing to wait for
 public record RestartOrder(MemberStatus member, @Nullable MemberStatus restartedPrimary) {

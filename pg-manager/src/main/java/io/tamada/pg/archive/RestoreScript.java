@@ -78,8 +78,8 @@ final class RestoreScript {
                         () -> {
                             List<OsProcess> children = run.process().listedChildren();
                             if (!children.isEmpty()) {
-                                // Without this, the exit status of a killed program would stop the
-                                // server.
+                                // Deleting this file makes the script exit with 1. The exit status
+                                // of a killed command would otherwise stop the server.
                                 Files.deleteIfExists(
                                         SideFile.RESTORE_STATE.of(data.root(), "open"));
                                 children.forEach(child ->

@@ -9,7 +9,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates how long a standby would need to replay the WAL that it has received. The rate is
-/// measured only while there is a backlog, because replay is otherwise as slow as the primary.
+/// measured only while there is a backlog. Without one, it would only show how fast the primary
+/// writes.
 final class ReplayTimeEstimator {
     private static final long BACKLOG_MIN = 1L << 20;
     private static final Duration WINDOW = Duration.ofSeconds(30);

@@ -16,7 +16,7 @@ public final class BusyJvm implements AutoCloseable {
 
     private BusyJvm() {}
 
-    /// Returns when all are occupied.
+    /// Starts the tasks, and returns when all of those threads are occupied.
     public static BusyJvm start() {
         int carriers =
                 ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class)
@@ -43,7 +43,8 @@ public final class BusyJvm implements AutoCloseable {
         return busy;
     }
 
-    /// The JVM calls a class loader from native code, where a virtual thread keeps its carrier.
+    /// Blocks a carrier thread. It blocks inside a class loader, because the JVM calls that from
+    /// native code, where a virtual thread cannot leave its carrier.
     private void pin(CountDownLatch begun) {
         ClassLoader blocking =
                 new ClassLoader(null) {

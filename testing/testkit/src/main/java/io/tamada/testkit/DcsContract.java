@@ -120,7 +120,7 @@ public abstract class DcsContract {
         return harness().ttl();
     }
 
-    /// The TTL of those that must not expire, even if a busy host stalls.
+    /// The TTL of leases and sessions that must not expire, even if a busy host stalls.
     private Duration lasting() {
         return brief().multipliedBy(10);
     }
@@ -139,7 +139,7 @@ public abstract class DcsContract {
         return Deadline.after(harness().time(), harness().patience());
     }
 
-    /// The earliest expiry of a lease or session that is requested next.
+    /// Returns the earliest time at which a lease or session can expire if it is requested now.
     private Deadline expiryOf(Duration ttl) {
         return Deadline.after(harness().time(), ttl);
     }
@@ -432,7 +432,8 @@ public abstract class DcsContract {
                     .isEqualTo(new Versioned<>(config(2L).document(), second));
         }
 
-        /// The members would take the earlier revision for a restore, and undo the write.
+        /// If the earlier revision came back, the members would conclude that the DCS was restored
+        /// from a backup, and would undo the write.
         @Test
         void an_earlier_value_gets_a_new_revision_or_one_of_its_content()
                 throws InterruptedException {
@@ -582,7 +583,8 @@ public abstract class DcsContract {
             assertLasts(renewBefore(expiry, store, first, brief()), sent);
         }
 
-        /// The holder accepts writes for the granted time from when it sent its request.
+        /// Asserts that the lease lasts for the granted time, counted from when the request was
+        /// sent. Its holder accepts writes for that long.
         private void assertLasts(LeaseGrant grant, Deadline sent) throws InterruptedException {
             DistributedConfigStore other = open(B);
             long end = sent.atNanos() + grant.ttl().toNanos();
@@ -847,7 +849,7 @@ public abstract class DcsContract {
             watch.close();
         }
 
-        /// A hint may refer to the acquisition of the lease rather than its expiry.
+        /// A change notification may be about the acquisition of the lease rather than its expiry.
         @Test
         @Execution(ExecutionMode.CONCURRENT)
         void a_lease_that_runs_out_wakes_the_others() throws InterruptedException {
@@ -919,7 +921,8 @@ public abstract class DcsContract {
             closed.close();
             closed.close();
             Queue<Hint> heard = new ConcurrentLinkedQueue<>();
-            // This hint follows any that were in flight when the first subscription was closed.
+            // This notification arrives after any that were in flight when the first subscription
+            // was closed.
             listen(other, heard);
             hints.clear();
             granted(acquire(store, A));
@@ -928,7 +931,7 @@ public abstract class DcsContract {
         }
     }
 
-    /// The other tests of the contract have ended, or have not begun, while this one runs.
+    /// These tests do not run concurrently with the other tests of the contract.
     @Nested
     @Execution(ExecutionMode.SAME_THREAD)
     class Embedding {

@@ -51,7 +51,7 @@ public abstract class DcsFaultsContract {
     private static final Duration SHORT = Duration.ofSeconds(2);
     private static final int RECONNECTS = 300;
 
-    /// All threads of this JVM, which one of the tests counts.
+    /// The lock for the test that counts all threads of this JVM.
     private static final String THREADS = "threads";
 
     @TempDir @Nullable Path folder;
@@ -235,7 +235,7 @@ public abstract class DcsFaultsContract {
         assertThat(value(other)).isEqualTo("kept");
     }
 
-    /// A client library that resends the write conflicts with its own first copy.
+    /// If a client library resends the write, the second request conflicts with the first.
     @Test
     @Tag("full")
     void a_write_whose_answer_is_dropped_is_not_called_refused() throws Exception {

@@ -48,7 +48,8 @@ public abstract class DcsTlsContract {
             overwrite(ca, authority.ca());
             awaitProblem(store, "TLS failure: the peer rejects our certificate");
 
-            // The certificate has arrived and its key has not: the previous pair stays in use.
+            // Only the certificate is renewed so far, and not its key, so the previous pair stays
+            // in use.
             overwrite(certificate, renewed.certificate());
             awaitProblem(store, "TLS failure: the peer rejects our certificate");
 
@@ -57,7 +58,8 @@ public abstract class DcsTlsContract {
         }
     }
 
-    /// Keeps the modification time, as `cp -p` from a reproducible image does.
+    /// Overwrites a file and keeps its modification time, as `cp -p` from a reproducible image
+    /// does.
     private static void overwrite(Path file, Path source) throws IOException {
         FileTime modified = Files.getLastModifiedTime(file);
         Files.write(file, Files.readAllBytes(source));

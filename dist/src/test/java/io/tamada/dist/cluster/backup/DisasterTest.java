@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a cluster can't mend by itself, mended as docs/recovery.md says.
+/// Follows `docs/recovery.md` to repair failures from which a cluster cannot recover by itself.
 @Tag("integration")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("full")

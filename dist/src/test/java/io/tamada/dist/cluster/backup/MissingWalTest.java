@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A member was away while the primary threw WAL away that it needs.
+/// The primary has removed WAL that a member needs, while that member was down.
 @Tag("integration")
 @Timeout(240)
 @Tag("full")

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A restore of the whole cluster does not go wrong quietly, whatever step fails or is left out.
+/// If a step in the restore of a whole cluster fails or is left out, the failure is reported.
 @Tag("integration")
 @Tag("full")
 class RestoreTest {

@@ -8,8 +8,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A PostgreSQL with an extension `citus` that has Citus's table of nodes and the functions that
-/// change it: no package of Debian's has the real one.
+/// A PostgreSQL installation with a fake `citus` extension, which has Citus's table of nodes and
+/// the functions that change it. Debian has no package of the real extension.
 final class CitusStandIn {
 
     private static final Path EXTENSION = Path.of("src/test/resources/citus").toAbsolutePath();

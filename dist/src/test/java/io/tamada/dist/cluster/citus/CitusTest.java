@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A coordinator and groups of workers, two members each: the coordinator's table of nodes follows
-/// whoever leads them.
+/// The coordinator's table of nodes follows the leader of each group. The coordinator and each
+/// group of workers have two members.
 @Tag("integration")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class CitusTest {

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The same with a current PgBouncer, which has `SHOW STATE` and reports a failed `RELOAD`.
+/// Repeats the tests of PgBouncer with a current version, which has `SHOW STATE` and reports a
+/// failed `RELOAD`.
 @Tag("full")
 class CurrentPoolerTest extends PoolerTest {
 

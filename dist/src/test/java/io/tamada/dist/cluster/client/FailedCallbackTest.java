@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The callback that moves the address is not permitted to.
+/// The callback that moves a virtual IP address fails, because it lacks the permission.
 @Tag("integration")
 class FailedCallbackTest {
 

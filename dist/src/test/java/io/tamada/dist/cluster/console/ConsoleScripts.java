@@ -2,7 +2,7 @@ package io.tamada.dist.cluster.console;
 
 import io.tamada.dcs.Json;
 
-/// What is asked of the console's page in its own language.
+/// The JavaScript that the tests run in the console's page.
 final class ConsoleScripts {
 
     /// The name of what has the keyboard.

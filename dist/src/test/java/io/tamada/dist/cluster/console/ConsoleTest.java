@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The console in a real browser, before a real cluster. Screenshots are left in `target/console`.
-/// Run with `-Dconsole.rewrite` to replace the one in the manual.
+/// Tests the console in a real browser, against a real cluster. Screenshots are left in
+/// `target/console`. Run with `-Dconsole.rewrite` to replace the one in the manual.
 @Tag("integration")
 class ConsoleTest {
 

@@ -22,7 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A headless Chromium with a folder of its own, and the program that drives it by the W3C's
+/// A headless Chromium with its own directory, and the driver that controls it through the W3C
 /// WebDriver protocol.
 final class WebDriver implements AutoCloseable {
 

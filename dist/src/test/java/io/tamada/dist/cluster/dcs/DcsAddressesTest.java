@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The DCS is reached by name. Unless it moves, the name has several addresses, of which the first
-/// drops all packets, and the JVM has a web proxy that does not serve it.
+/// The DCS is configured by host name. Except where the DCS moves, the name has several addresses,
+/// of which the first drops all packets. The JVM also has a web proxy that cannot reach the DCS.
 @Tag("integration")
 @Tag("full")
 class DcsAddressesTest {

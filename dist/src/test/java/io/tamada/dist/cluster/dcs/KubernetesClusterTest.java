@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three members with real PostgreSQL, whose pods are objects of a real API server, with just the
-/// rights that the manifests grant. Whatever happens to Kubernetes, nothing that was acknowledged
-/// is lost, and in the end one member leads, all others stream, and clients are sent to the leader.
+/// Three members with real PostgreSQL use a real API server, with only the permissions that the
+/// manifests grant. After each Kubernetes fault, no acknowledged commit is lost, one member leads,
+/// all others stream, and clients are sent to the leader.
 @Tag("integration")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")

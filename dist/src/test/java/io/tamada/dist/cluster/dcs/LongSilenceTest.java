@@ -40,7 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// The servers of all stores at once stand still for a full minute (SIGSTOP), three times the ttl.
+/// The servers of all DCS backends are suspended together with SIGSTOP for one minute, which is
+/// three times the `ttl`.
 @Tag("integration")
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")

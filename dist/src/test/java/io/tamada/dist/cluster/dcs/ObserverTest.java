@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A member without `raft.self_addr` has no vote and no data in the embedded store, and is a member
-/// like the others for all the rest.
+/// A member without `raft.self_addr` is not a Raft voter, and stores no data of the embedded DCS.
+/// In every other respect it is an ordinary member.
 @Tag("integration")
 @Tag("full")
 class ObserverTest {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Failsafe mode: the store stands still, and members are lost one after the other.
+/// In failsafe mode, the DCS is frozen, and members are then lost one after the other.
 @Tag("integration")
 @Tag("full")
 class StoreOutageTest {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A DCS or a disk goes back in time.
+/// The DCS or a member's disk is restored to an earlier state.
 @Tag("integration")
 @Timeout(480)
 class BackInTimeTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A standby that is the only candidate, and that must not be promoted all the same.
+/// Cases in which a standby must not be promoted, although it is the only candidate.
 @Tag("integration")
 @Tag("full")
 class ElectionTest {

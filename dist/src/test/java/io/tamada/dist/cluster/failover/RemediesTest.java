@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Situations in which an automatic action would do harm if it relied on appearances.
+/// Situations that look as if they called for an automatic repair, but in which that repair would
+/// do harm.
 @Tag("integration")
 class RemediesTest {
 

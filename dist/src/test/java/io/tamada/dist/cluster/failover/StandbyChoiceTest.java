@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which standby a real primary waits for.
+/// Checks which standby a real primary uses as its synchronous standby.
 @Tag("integration")
 @Tag("full")
 class StandbyChoiceTest {

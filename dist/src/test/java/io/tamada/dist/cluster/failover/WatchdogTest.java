@@ -26,9 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A member whose machine has a watchdog, and no lease guard: the agent's calls are those that the
-/// kernel's own driver gets, and a program in the place of the machine answers them and ends
-/// everything when its time is over.
+/// Tests a member that has a watchdog device and no lease guard. The agent makes the same calls as
+/// to the kernel's driver. A helper program simulates the device, and kills all of the member's
+/// processes when the timer expires.
 @Tag("integration")
 @Timeout(240)
 class WatchdogTest {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// The agent's own trouble lasts, or its software is updated under it.
+/// The agent has a lasting problem with its host, or its software is updated while it runs.
 @Tag("integration")
 @Execution(ExecutionMode.CONCURRENT)
 class HostTroubleTest {

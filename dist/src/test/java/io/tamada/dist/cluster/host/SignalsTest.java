@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Scripts find the agent by its name, and signal it whenever they like.
+/// Scripts can find the agent by its process name, and can signal it at any time.
 @Tag("integration")
 class SignalsTest {
 

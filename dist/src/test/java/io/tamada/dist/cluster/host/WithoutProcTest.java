@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What macOS lacks is hidden: `/proc`, `/dev/shm` and `setsid`, and with them the lease guard.
+/// Runs members without the facilities that macOS lacks: `/proc`, `/dev/shm` and `setsid`. The
+/// lease guard is therefore unavailable too.
 @Tag("integration")
 @Tag("full")
 class WithoutProcTest {

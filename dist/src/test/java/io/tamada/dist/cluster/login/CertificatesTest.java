@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster whose REST interface, PostgreSQL and store speak TLS, as docs/security.md has it, gets
-/// certificates of another authority, as that page has it too.
+/// Follows `docs/security.md` to replace the CA of a cluster that uses TLS for its REST API,
+/// PostgreSQL and the DCS.
 @Tag("integration")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Tag("full")

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The variables with which libpq is asked for security apply to the agent and to `tamadactl`.
+/// libpq's environment variables for connection security also apply to the agent and to
+/// `tamadactl`.
 @Tag("integration")
 @Tag("full")
 class LibpqVariablesTest {

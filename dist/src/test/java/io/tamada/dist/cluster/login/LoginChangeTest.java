@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The sample gets the TLS settings of PostgreSQL in one round, standbys first.
+/// TLS for PostgreSQL is enabled on the sample cluster in one pass over the members, standbys
+/// first.
 @Tag("integration")
 @Tag("full")
 class LoginChangeTest {

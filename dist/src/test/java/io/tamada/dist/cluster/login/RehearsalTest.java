@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The verdict on the sample knows of the routes that only a failover uses, and names one cause.
+/// On the sample cluster, the verdict detects a broken connection that only a failover would use,
+/// and names one cause.
 @Tag("integration")
 @Tag("full")
 class RehearsalTest {

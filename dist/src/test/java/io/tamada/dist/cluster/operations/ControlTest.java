@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Every command of `tamadactl` but `chaos`, as an operator types it, against one real cluster.
-/// Each test leaves the cluster demo; the last one removes it from its store.
+/// Runs every command of `tamadactl` except `chaos` against one real cluster, as an operator would
+/// type it. The tests share the cluster `demo`, and the last one removes it from the DCS.
 @Tag("integration")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 4, unit = TimeUnit.MINUTES)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the agents manage is as it should be, or an alarm says why not.
+/// The objects that the agents manage match the configuration, or an alarm says why they do not.
 @Tag("integration")
 @Tag("full")
 class ManagedObjectsTest {

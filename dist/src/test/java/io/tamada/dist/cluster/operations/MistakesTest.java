@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What people get wrong around PostgreSQL is told wherever they look, stops no server that runs,
-/// and needs nothing but being put right.
+/// An operator's mistakes around PostgreSQL are reported by every diagnostic command. They stop no
+/// running server, and correcting the mistake is enough to recover.
 @Tag("integration")
 @Timeout(240)
 @Tag("full")

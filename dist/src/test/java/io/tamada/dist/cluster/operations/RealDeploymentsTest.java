@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What operators and their tools do to a running cluster. No acknowledged commit may be lost by
-/// it.
+/// Applies the changes that operators and their tools make to a running cluster. None may lose an
+/// acknowledged commit.
 @Tag("integration")
 @Tag("full")
 class RealDeploymentsTest {

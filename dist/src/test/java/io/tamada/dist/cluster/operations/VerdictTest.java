@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every surface gives the same verdict on a real cluster.
+/// All interfaces report the same verdict on a real cluster.
 @Tag("integration")
 class VerdictTest {
 

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The real Patroni and Tamada share a cluster under synchronous writes. The leader moves from one
-/// to the other, every member is migrated and migrated back, and each one's tool commands the
-/// other's members. No acknowledged commit is lost.
+/// Real Patroni and Tamada members share a cluster under synchronous writes. The leader role moves
+/// between them, every member is migrated and migrated back, and `patronictl` and `tamadactl` each
+/// control the other's members. No acknowledged commit is lost.
 @Tag("integration")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class MixedClusterTest {

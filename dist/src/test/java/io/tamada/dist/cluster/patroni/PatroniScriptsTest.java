@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One recording script is every callback, hook and method, through the same life of a cluster on
-/// Patroni and on Tamada.
+/// Compares the calls of user scripts under Patroni and under Tamada. One script that records its
+/// calls serves as every callback, hook and method, while both clusters go through the same events.
 @Tag("integration")
 @Tag("full")
 @Timeout(600)

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One history on a cluster of Patroni and on one of Tamada. After each step both must come to show
-/// the same DCS keys, REST answers and callbacks.
+/// Runs the same steps on a Patroni cluster and on a Tamada cluster. After each step, both must
+/// reach the same DCS keys, REST responses and callbacks.
 @Tag("integration")
 @Tag("full")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the agent knows about slots outlasts its own restart and the data of the DCS.
+/// The agent's record of the slots survives its own restart, and the loss of the data in the DCS.
 @Tag("integration")
 class ConsumerSlotsTest {
 

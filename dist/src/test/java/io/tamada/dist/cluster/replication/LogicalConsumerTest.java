@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whoever reads changes through a permanent logical slot misses none when another member leads.
+/// A consumer of a permanent logical slot misses no change when the leader changes.
 @Tag("integration")
 class LogicalConsumerTest {
 

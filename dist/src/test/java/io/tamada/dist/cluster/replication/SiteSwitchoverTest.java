@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The link to the other site stands still during `demote-cluster`, while that site is behind.
+/// The link to the other site hangs during `demote-cluster`, while that site is behind.
 @Tag("integration")
 @Tag("full")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A standby's copy of a permanent logical slot through changes of the slot, and of who carries it.
+/// Tests a standby's copy of a permanent logical slot when the slot changes, and when the members
+/// that keep it change.
 @Tag("integration")
 @Tag("full")
 // The cluster is started before each test.

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two places, each with a store and members of its own: the second follows the first, takes over
-/// when that is lost, and is followed by it in turn.
+/// Two data centers each have their own DCS and members. The second replicates from the first, and
+/// is promoted when the first is lost. The first then becomes its standby cluster.
 @Tag("integration")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class StandbyClusterTest {

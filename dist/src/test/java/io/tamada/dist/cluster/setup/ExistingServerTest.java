@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A primary and its standby, which have run by themselves so far, become a cluster as
-/// docs/migration.md says, and a new member joins them.
+/// Follows `docs/migration.md` to turn an unmanaged primary and its standby into a cluster, which a
+/// new member then joins.
 @Tag("integration")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class ExistingServerTest {

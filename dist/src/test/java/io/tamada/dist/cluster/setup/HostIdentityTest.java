@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A name or a certificate that would keep the other hosts away is named, and refuses nothing.
+/// A host name or a certificate that would keep other hosts from connecting causes a warning, but
+/// never a refusal.
 @Tag("integration")
 @Tag("full")
 class HostIdentityTest {

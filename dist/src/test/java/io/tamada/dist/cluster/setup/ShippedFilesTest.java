@@ -36,8 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A cluster from each sample and each generator admits no stranger, and loses no acknowledged
-/// commit with its primary's host. Only addresses, paths, passwords and the watchdog differ.
+/// A cluster from each sample and each generator rejects unauthenticated clients, and loses no
+/// acknowledged commit when its primary's host is lost. Only addresses, paths, passwords and the
+/// watchdog differ from the shipped files.
 @Tag("integration")
 class ShippedFilesTest {
 

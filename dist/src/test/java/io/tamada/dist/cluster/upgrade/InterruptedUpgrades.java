@@ -36,7 +36,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Runs upgrades on etcd under a writer, each with a fault at one step.
 ///
-/// It writes the record itself, which leaves the agents as alone as a killed command does.
+/// The test writes the upgrade record to the DCS itself, so the agents get no help from
+/// `tamadactl`, as if that command had been killed.
 final class InterruptedUpgrades {
     /// What the leader logs as each step begins.
     static final List<String> STEPS =

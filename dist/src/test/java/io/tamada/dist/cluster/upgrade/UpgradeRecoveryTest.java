@@ -30,7 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The ways out of a major upgrade: after a pause, a lost host, an agent upgrade or a restore.
+/// A major upgrade can be finished or rolled back after a pause, a lost host, an agent upgrade or a
+/// restore.
 @Tag("integration")
 @Tag("full")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)

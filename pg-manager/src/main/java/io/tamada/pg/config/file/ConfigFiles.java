@@ -104,8 +104,8 @@ public final class ConfigFiles {
         return Objects.requireNonNullElse(value(lines(data.file("recovery.conf")), name), "");
     }
 
-    /// Returns a recovery setting as the agent wrote it, on any version; empty if it is not set. A
-    /// command is the user's, without the [RestoreGate].
+    /// Returns a recovery setting as the agent wrote it, on any version; empty if it is not set.
+    /// For `restore_command`, it returns the user's command without the [RestoreGate] around it.
     public String writtenRecoverySetting(String name) {
         return RestoreGate.unwrap(
                 data.version().atLeast(120_000)

@@ -13,8 +13,9 @@ final class AgentMain {
 
     private AgentMain() {}
 
-    /// Takes the data directory, by which [MemberProcesses] recognizes it, the port of the DCS, and
-    /// for root the user ID to change to. The configuration is on standard input.
+    /// The arguments are the data directory, the port of the DCS and, if started as root, the user
+    /// ID to change to. [MemberProcesses] recognizes the process by that directory. The
+    /// configuration is read from standard input.
     public static void main(String[] arguments)
             throws IOException, ClassNotFoundException, NodeException, InterruptedException {
         if (arguments.length > 2) {

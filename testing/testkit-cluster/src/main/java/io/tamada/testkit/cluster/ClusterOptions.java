@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a test has asked of its [PostgresCluster].
+/// The options with which a test has configured its [PostgresCluster].
 ///
 /// @param binaries the directory of the PostgreSQL executables; null to search for it
 record ClusterOptions(
@@ -49,7 +49,7 @@ record ClusterOptions(
         return !synchronousMode.equals("off");
     }
 
-    /// Returns the dynamic configuration. Its timeouts are short, so that tests are.
+    /// Returns the dynamic configuration. It has short timeouts, so that tests finish quickly.
     Map<String, Object> dynamic() {
         Map<String, String> all = new HashMap<>(DEFAULT_PARAMETERS);
         all.putAll(parameters);

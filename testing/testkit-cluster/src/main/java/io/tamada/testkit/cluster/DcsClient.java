@@ -133,7 +133,7 @@ final class DcsClient implements KeyValueStore {
         };
     }
 
-    /// Passes on hints until the thread is interrupted.
+    /// Forwards change notifications until the thread is interrupted.
     private void follow(WakeUps wakeUps) {
         while (!closed) {
             try (Socket socket = SocketChannel.open().socket()) {
@@ -144,7 +144,7 @@ final class DcsClient implements KeyValueStore {
                     wakeUps.wake(WakeUps.Hint.valueOf(wire.receive().getFirst()));
                 }
             } catch (IOException _) {
-                // The server sends a hint when the next connection is made.
+                // The server sends a notification when the next connection is made.
             }
             try {
                 Waiter.sleeping(TIME).pause(TIME.nanos() + RECONNECT_PAUSE.toNanos());
@@ -167,7 +167,7 @@ final class DcsClient implements KeyValueStore {
         }
         List<String> request = new ArrayList<>(List.of(call.name(), paths.base()));
         request.addAll(List.of(arguments));
-        // Unlike a plain socket, that of a channel can be interrupted.
+        // A channel's socket can be interrupted, unlike a plain socket.
         try (Socket socket = SocketChannel.open().socket()) {
             socket.connect(server, millis(by));
             socket.setSoTimeout(millis(by));

@@ -5,13 +5,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 
-/// The process that runs the DCS of a test cluster, so that a breakpoint in the test stops no
-/// primary. It also removes the cluster if the test JVM exits without closing it.
+/// Runs the DCS of a test cluster. It is a separate process, so that a breakpoint in the test does
+/// not make the primary lose its lease. It also removes the cluster if the test JVM exits without
+/// closing it.
 final class DcsMain {
 
     private DcsMain() {}
 
-    /// Takes the port and the cluster's directory. Ends with its standard input.
+    /// The arguments are the port and the cluster's directory. The process exits when its standard
+    /// input is closed.
     public static void main(String[] arguments) throws IOException {
         Path root = Path.of(arguments[1]);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> ClusterDirectory.remove(root)));
@@ -29,7 +31,7 @@ final class DcsMain {
         try {
             long _ = System.in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException _) {
-            // The pipe has ended too.
+            // A broken pipe is treated like the end of the input.
         }
         Runtime.getRuntime().exit(0);
     }

@@ -76,7 +76,7 @@ final class DcsServer {
                 wire.send(perform(Call.valueOf(request.getFirst()), arguments, store, wire));
             }
         } catch (IOException | InterruptedException _) {
-            // The client has gone, or gets an unknown outcome.
+            // The client has disconnected, or will report the outcome as unknown.
         }
     }
 
@@ -117,7 +117,7 @@ final class DcsServer {
         return response;
     }
 
-    /// Sends hints until the connection fails.
+    /// Sends change notifications until the connection fails.
     private static List<String> watch(KeyValueStore store, Wire wire)
             throws IOException, InterruptedException {
         BlockingQueue<Hint> hints = new ArrayBlockingQueue<>(HINTS_MAX);

@@ -50,7 +50,7 @@ record InitScript(String name, boolean isResource) {
         if (visible != null) {
             return visible;
         }
-        // A named module takes a directory such as db for a package, and hides its files.
+        // A named module treats a directory such as db as a package, and hides its files.
         for (ResolvedModule module : ModuleLayer.boot().configuration().modules()) {
             try (ModuleReader reader = module.reference().open()) {
                 Optional<URI> hidden = reader.find(path);

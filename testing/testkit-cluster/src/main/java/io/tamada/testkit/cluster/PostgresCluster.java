@@ -70,17 +70,17 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
         return new PostgresCluster(ClusterOptions.of(size), false);
     }
 
-    /// Returns such a cluster with asynchronous replication. A failover can lose the last commits.
+    /// Returns a copy with asynchronous replication. A failover can lose the last commits.
     public PostgresCluster asynchronous() {
         return with(options.withMode("off"));
     }
 
-    /// Returns such a cluster with quorum commit, in which a commit waits for any one standby.
+    /// Returns a copy with quorum commit, in which a commit waits for any one standby.
     public PostgresCluster synchronous() {
         return with(options.withMode("quorum"));
     }
 
-    /// Returns such a cluster with this PostgreSQL parameter on all members. The start fails if the
+    /// Returns a copy with this PostgreSQL parameter on all members. The start fails if the
     /// parameter does not take effect.
     ///
     /// @param value as in `postgresql.conf`, without quotes
@@ -94,10 +94,10 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
         return with(options.withParameter(name, String.valueOf(plain)));
     }
 
-    /// Returns such a cluster that runs this script with `psql` when it is created, after the
+    /// Returns a copy that runs this script with `psql` when the cluster is created, after the
     /// scripts that were given earlier. The start fails at the first error.
     ///
-    /// The script runs in the database `app` as the user `app`, who is a superuser meanwhile.
+    /// The script runs in the database `app` as the user `app`, who is a superuser while it runs.
     ///
     /// @param resource a file in UTF-8 on the class path, such as `db/schema.sql`
     public PostgresCluster withInitScript(String resource) {
@@ -109,23 +109,24 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
         return with(options.withScript(new InitScript(file.toString(), false)));
     }
 
-    /// Returns such a cluster that runs the PostgreSQL executables in this directory. The default
-    /// is that of `initdb` on the `PATH`, or else the newest version in Debian's location.
+    /// Returns a copy that uses the PostgreSQL executables in this directory. The default is the
+    /// directory of `initdb` on the `PATH`, or else the newest version in Debian's location.
     ///
     /// @param directory such as `/usr/lib/postgresql/17/bin`
     public PostgresCluster withBinaries(Path directory) {
         return with(options.withBinaries(directory));
     }
 
-    /// Returns such a cluster that runs from the first test class that registers it until all tests
-    /// have ended. Spring needs this, because it reuses a context, with its URL, in later classes.
+    /// Returns a copy that runs from the first test class that registers it until all tests have
+    /// ended. Spring needs this, because it reuses a context, with its URL, in later classes.
     public PostgresCluster shared() {
         return new PostgresCluster(options, true);
     }
 
     @Override
     public synchronized void beforeAll(ExtensionContext context) {
-        // It already runs for a nested class, if it is shared, or if the test has started it.
+        // The cluster is already running if this is a nested class, if it is shared, or if the test
+        // has started it.
         if (running != null) {
             return;
         }

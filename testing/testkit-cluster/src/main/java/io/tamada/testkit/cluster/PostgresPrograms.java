@@ -17,7 +17,7 @@ final class PostgresPrograms {
 
     private PostgresPrograms() {}
 
-    /// Returns the chosen directory, or else the one that is found.
+    /// Returns the directory that the test has chosen, or else searches for one.
     ///
     /// @throws IllegalStateException if it has no `initdb`
     static Path directory(@Nullable Path chosen) throws IOException {

@@ -29,7 +29,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The processes of a started [PostgresCluster], and the waits for them.
+/// Manages the processes of a started [PostgresCluster], and waits for its members.
 final class RunningCluster implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -74,7 +74,8 @@ final class RunningCluster implements AutoCloseable {
         awaitWhole();
     }
 
-    /// An agent starts PostgreSQL without a parameter that it rejects. A test must not run so.
+    /// Checks that the test's parameters are in effect. An agent leaves out a parameter that it
+    /// rejects, and the test would otherwise not notice.
     private void checkParameters(Connection superuser, Member primary) throws SQLException {
         try (PreparedStatement query =
                 superuser.prepareStatement(
@@ -102,8 +103,8 @@ final class RunningCluster implements AutoCloseable {
                         .formatted(name, value, tail(primary.name(), reasons)));
     }
 
-    /// The application's user is a superuser meanwhile, so that a script can create extensions, and
-    /// that user still owns the tables.
+    /// Runs the init scripts as the application's user, so that it owns the tables. That user is a
+    /// superuser during the scripts, so that they can create extensions.
     private void initialize(Connection superuser, Member primary, List<Path> scripts)
             throws IOException, SQLException, InterruptedException {
         try (Statement statement = superuser.createStatement()) {
@@ -203,7 +204,7 @@ final class RunningCluster implements AutoCloseable {
         return Deadline.after(new SystemTime.WithoutSuspendTime(), DCS_TIMEOUT);
     }
 
-    /// Waits for a member, but not if a process of the cluster has ended by itself.
+    /// Waits for a member. Fails early if a process of the cluster has exited unexpectedly.
     private Member await(String what, Callable<Optional<Member>> source) {
         Optional<Member> found;
         try {

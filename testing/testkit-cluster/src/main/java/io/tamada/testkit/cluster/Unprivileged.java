@@ -14,7 +14,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What tests that run as root need, because PostgreSQL refuses to: the members run as `nobody`.
+/// Runs the members as `nobody` if the tests run as root, because PostgreSQL refuses to run as
+/// root.
 final class Unprivileged {
 
     static final String USER = "nobody";
@@ -25,7 +26,7 @@ final class Unprivileged {
 
     private Unprivileged() {}
 
-    /// Changes the user and the group of this process for good.
+    /// Permanently changes the user and the group of this process.
     static void become(int id) {
         FunctionDescriptor ofId = FunctionDescriptor.of(JAVA_INT, JAVA_INT);
         // In a user namespace this can be denied, and the groups then grant nothing.

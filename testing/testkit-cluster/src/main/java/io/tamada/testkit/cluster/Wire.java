@@ -27,7 +27,7 @@ final class Wire {
         RENEW_SESSION,
         /// The response has the absolute paths of the keys of all clusters.
         ALL_KEYS,
-        /// The responses are hints, until the connection is closed.
+        /// The responses are change notifications, until the connection is closed.
         WATCH
     }
 

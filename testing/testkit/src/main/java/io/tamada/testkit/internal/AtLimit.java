@@ -13,18 +13,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Shows that a parser works up to its limit in the JVM that the launchers start.
+/// Tests that a parser handles inputs of the maximum size, with the stack and heap that the
+/// launchers give the JVM.
 ///
 /// Recursion, backtracking and memory all grow with repetition, so each input repeats a few pieces
 /// of the syntax until it has the largest size. The inputs are the same in every run. The system
 /// properties are those of [Mutations].
 public final class AtLimit {
 
-    /// The launchers' stack, and the smallest of their heaps.
+    /// The stack size that the launchers set, and the smallest of their heap sizes.
     public static final List<String> JVM_OPTIONS =
             List.of("-Xss256k", "-Xmx48m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
-    /// Far more than linear time needs on a busy host, and far less than quadratic time.
+    /// The timeout is far above what a linear-time parser needs on a busy host, and far below what
+    /// a quadratic one needs.
     private static final int MINUTES_MAX = 3;
 
     private static final int RANDOM_INPUTS = 3;

@@ -27,7 +27,7 @@ final class FlatMemory {
                     "leader",
                     "replication");
 
-    /// The components that had another name, by their present one.
+    /// Maps the present name of each renamed component to its earlier name.
     private static final Map<String, String> EARLIER_NAMES =
             Map.ofEntries(
                     Map.entry("waiting", "waitingSinceNanos"),
@@ -60,7 +60,7 @@ final class FlatMemory {
         // These releases asked for no records, like a member that has just seen the leader.
         all.put("leaderSeenNanos", seen.get("now"));
         EARLIER_NAMES.forEach((name, earlier) -> all.put(name, flat.get(earlier)));
-        // In these formats, the state of the rewind also said that a start was owed.
+        // In these formats, the state of the rewind also recorded that a start was still required.
         all.put(
                 "owed",
                 flat.get("rewind") instanceof Map<?, ?> rewind

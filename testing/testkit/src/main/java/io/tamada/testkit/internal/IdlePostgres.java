@@ -31,8 +31,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A server that does as it is told and writes no WAL, for tests and benchmarks that need an agent
-/// on real threads. It says nothing about how PostgreSQL behaves: test a failover in the simulator.
+/// A fake server that obeys every command and writes no WAL, for tests and benchmarks that need an
+/// agent on real threads. It does not model PostgreSQL's behavior, so test a failover in the
+/// simulator.
 ///
 /// The server outlives [#close], so the next agent can take the same object. Thread-safe.
 public final class IdlePostgres implements PostgresControl {

@@ -15,7 +15,8 @@ import java.util.Set;
 /// The components of an observation that the journals of earlier releases do not have.
 final class LaterComponents {
 
-    /// What a replay assumes for each, by the names of the record and the component.
+    /// The value that a replay assumes for each missing component. The keys are the names of the
+    /// record and the component.
     static final Map<String, Object> DEFAULTS =
             Map.ofEntries(
                     Map.entry("Answered.lineage", Lineage.UNKNOWN),

@@ -36,18 +36,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What the engine relies on, whatever stands behind the port.
+/// Tests the behavior that the HA engine expects of every [PostgresControl], whether it manages a
+/// real server or a simulated one.
 public abstract class PostgresContract {
 
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     protected PostgresContract() {}
 
-    /// A world with empty members.
+    /// The environment of one test. Its members start without data.
     public interface World {
         PostgresControl member(String name);
 
-        /// How others reach that member.
+        /// Returns the address at which other members reach this member.
         Upstream upstream(String name);
 
         Deadline soon();
@@ -55,19 +56,19 @@ public abstract class PostgresContract {
         /// Lets a little time pass.
         void pause();
 
-        /// A client commits on a primary.
+        /// Commits a transaction on a primary.
         void write(String name);
 
         /// Creates the slot that a standby streams from.
         void createSlot(String upstream, String standby);
 
-        /// The server's process dies.
+        /// Kills the server's process.
         void crash(String name);
 
-        /// A client commits a few hundred kilobytes.
+        /// Commits a few hundred kilobytes.
         void writeBulk(String name);
 
-        /// A client begins a commit that may have to wait. The result says whether it has been
+        /// Begins a commit that may have to wait. The result reports whether it has been
         /// acknowledged.
         BooleanSupplier beginCommit(String name);
 
@@ -75,8 +76,8 @@ public abstract class PostgresContract {
         /// it.
         void holdReplay(String primary, String standby);
 
-        /// Leaves the standby as a stream does that has ended just after the primary's timeline
-        /// switch: with the history file, and the start of the new timeline's first segment.
+        /// Simulates a stream that ended just after the primary's timeline switch. The standby is
+        /// left with the history file, and with only the start of the new timeline's first segment.
         void interruptResend(String primary, String standby);
     }
 
@@ -325,7 +326,7 @@ public abstract class PostgresContract {
         return world().member(name).divergenceFrom(world().upstream(primary), world().soon());
     }
 
-    /// Watches for longer than a standby needs to connect.
+    /// Asserts that the commit keeps waiting for longer than a standby needs to connect.
     private void assertWaits(BooleanSupplier commit) {
         for (int i = 0; i < 25; i++) {
             world().pause();

@@ -121,7 +121,8 @@ public abstract class ServerProcess implements AutoCloseable {
     public void close() {
         Process last = process;
         if (last != null && !last.isAlive() && last.exitValue() != KILLED) {
-            // A test sees only that the server is unreachable, and the directory is about to go.
+            // Print the log now: the test sees only an unreachable server, and the directory is
+            // about to be deleted.
             System.err.println("The server in " + folder + " has exited by itself:\n" + said());
         }
         kill();
