@@ -51,8 +51,7 @@ final class CitusListener implements ServerListener {
         }
         return new TaskListener() {
             // Queries are paused only now, because the preceding checkpoint may take long, and a
-            // restart may be
-            // refused.
+            // restart may be refused.
             @Override
             public void beforeStop(TaskProgress progress) throws InterruptedException {
                 if (pauses) {

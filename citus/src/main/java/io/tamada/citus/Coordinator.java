@@ -153,8 +153,7 @@ final class Coordinator implements AutoCloseable {
             processEvents();
             compare(Group.coordinator(own, status.member()));
             // Look for new groups only outside a handover. Clients wait for a handover, and opening
-            // a DCS connection
-            // would delay its next event.
+            // a DCS connection would delay its next event.
             if (inHandover().findAny().isEmpty()) {
                 groups.probe(readDeadline());
             }

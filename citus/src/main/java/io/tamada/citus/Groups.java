@@ -111,8 +111,7 @@ final class Groups implements AutoCloseable {
             }
         }
         // Close the DCS clients that are no longer needed. An event may name any number, and each
-        // group that is read
-        // gets a client.
+        // group that is read gets a client.
         for (Integer number : Set.copyOf(watched.keySet())) {
             if (!numbers.contains(number)) {
                 Objects.requireNonNull(watched.remove(number)).close();

@@ -113,8 +113,7 @@ final class FlushCommand extends CtlCommand {
             return result.outcome();
         }
         // An empty message means that no member cancelled it, and the request was removed from the
-        // DCS
-        // directly.
+        // DCS directly.
         if (result.message().isEmpty()) {
             console()
                     .line(

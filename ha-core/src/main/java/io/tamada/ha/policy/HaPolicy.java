@@ -144,8 +144,7 @@ public final class HaPolicy {
         if (!d.authority().isNone() && d.seen.isWritable()) {
             atMost = Durations.shorter(atMost, left.minus(LeaseMargins.stop(d.effectiveTtl())));
             // A loop_wait that is valid for the ttl may leave no time to request failsafe consent
-            // once the watchdog's
-            // margin is subtracted.
+            // once the watchdog's margin is subtracted.
             if (d.seen.watchdogMargin().isPositive()) {
                 atMost = Durations.shorter(atMost, d.effectiveTtl().dividedBy(3));
             }

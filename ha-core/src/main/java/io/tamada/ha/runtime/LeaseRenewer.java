@@ -127,8 +127,8 @@ final class LeaseRenewer {
             return Math.min(keeper.renewalDueNanos(), guardAt);
         }
         // A leader that is stepping down after a failure stops renewing sooner. Its loop may be
-        // blocked on a failed
-        // disk and unable to release the lease, and nothing is gained by keeping it.
+        // blocked on a failed disk and unable to release the lease, and nothing is gained by
+        // keeping it.
         if (now - loop.lastCycleNanos()
                 > loop.ttl().toNanos() / (loop.isSteppingDownAfterFailure() ? 3 : 1)) {
             return Math.min(now + retryDelay().toNanos(), guardAt);

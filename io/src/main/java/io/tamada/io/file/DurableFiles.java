@@ -131,8 +131,7 @@ public final class DurableFiles {
             Attributes attributes)
             throws IOException {
         // The name is random and not the process ID: in a container every agent has the same ID,
-        // and a killed agent may
-        // have left its file.
+        // and a killed agent may have left its file.
         Path temporary =
                 file.resolveSibling(
                         "."
@@ -207,8 +206,7 @@ public final class DurableFiles {
             channel.force(true);
         } catch (IOException e) {
             // Ignore the errors that PostgreSQL ignores too: a directory that cannot be opened, and
-            // EINVAL or EBADF
-            // from syncing a directory.
+            // EINVAL or EBADF from syncing a directory.
             boolean unsupported =
                     e instanceof AccessDeniedException
                             || Errors.text(e).matches(".*(Invalid argument|Bad file descriptor).*");

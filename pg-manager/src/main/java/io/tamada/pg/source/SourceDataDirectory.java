@@ -78,8 +78,7 @@ public record SourceDataDirectory(RemoteSession session) {
     /// @return the obstacle to a rewind if the server cannot read a file or directory
     public Optional<Finding> unreadable() throws SQLException {
         // Fail here if the role lacks a privilege. That error has the same SQLSTATE as an
-        // unreadable file, and must not
-        // be mistaken for one.
+        // unreadable file, and must not be mistaken for one.
         session.rows(
                 "SELECT pg_read_binary_file('PG_VERSION', 0, 0, true), pg_stat_file('PG_VERSION', true), pg_ls_dir('pg_tblspc', true, false)");
         // The planner expects millions of rows, and compiling the query takes far longer than

@@ -174,8 +174,7 @@ final class Promotion {
         }
         Files.deleteIfExists(file);
         // The server may have seen the file, so the failure is retryable. A final failure would
-        // mean to the policy that
-        // no promotion has begun.
+        // mean to the policy that no promotion has begun.
         return new TaskResult.Failed(
                 held ? "PostgreSQL is not running: not promoted" : LEASE_LOST, true);
     }

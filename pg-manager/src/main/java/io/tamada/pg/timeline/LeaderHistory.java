@@ -105,8 +105,7 @@ public final class LeaderHistory {
         }
         if (forks.size() > 1) {
             // The local WAL may continue past the first fork. This needs a new connection, because
-            // one that has
-            // streamed WAL cannot be used again.
+            // one that has streamed WAL cannot be used again.
             try (RemoteSession connection = logins.open(source)) {
                 fetchFirstSegment(
                         data,

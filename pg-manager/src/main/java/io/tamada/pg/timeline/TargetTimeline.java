@@ -133,8 +133,7 @@ public final class TargetTimeline {
         unreachableTimeline = fork != null && hasPassed(control, fork) ? newestAtStart : 0;
         if (unreachableTimeline != 0) {
             // The data is past the fork point. With the later timeline as its target, PostgreSQL
-            // would refuse to start,
-            // and the data that only this member has could not be read.
+            // would refuse to start, and the data that only this member has could not be read.
             return recovery.with(SETTING, Integer.toString(own));
         }
         String target = choose(own);

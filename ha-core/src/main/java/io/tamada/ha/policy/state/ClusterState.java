@@ -92,8 +92,7 @@ public record ClusterState(
     /// new cluster may have the same system identifier in both cases.
     private ClusterRecord applicablePart(ClusterRecord whole, Observed seen, ClusterView view) {
         // Only this member's own record shows that its address has changed, because other members
-        // may still know an
-        // earlier address.
+        // may still know an earlier address.
         ClusterRecord here =
                 record.hasMoved(seen.name(), seen.me().apiUrl()) ? whole.withoutAddresses() : whole;
         if (view.systemId() != null) {

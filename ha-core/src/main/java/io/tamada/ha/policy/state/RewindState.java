@@ -92,8 +92,7 @@ public sealed interface RewindState {
 
     default RewindState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
         // The data is compared again after a start, because a running standby reports the end of
-        // its WAL more exactly
-        // than its files do.
+        // its WAL more exactly than its files do.
         boolean started =
                 task instanceof PostgresTask.StartStandby
                         && result.succeeded()

@@ -106,8 +106,7 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
             }
             Stall before = waits.get(row.name());
             // A probe reads the primary's position before those of the standbys, so that position
-            // may not include the
-            // waiting commit.
+            // may not include the waiting commit.
             Stall stall =
                     before != null
                                     && before.acknowledged.equals(row.position())

@@ -107,8 +107,7 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
         Long behind =
                 seen.holdsSince(same == null ? null : same.behindNanos, confirmed.isBefore(end));
         // Only the first decision of a cycle has a fresh probe. Later decisions may be made seconds
-        // later from the same
-        // probe.
+        // later from the same probe.
         boolean probed = seen.evidence().equals(Evidence.NONE);
         boolean stalled = probed ? seen.hasLasted(behind, STALL) : same != null && same.stalled;
         return new Stream(confirmed, behind, stalled, null);

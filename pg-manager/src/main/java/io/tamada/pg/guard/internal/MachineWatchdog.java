@@ -306,10 +306,8 @@ public final class MachineWatchdog implements Watchdog {
                 timeoutSeconds = armed.timeout();
             }
             // A device that has no timeout this short may use some of the safety margin, so that it
-            // does not fire
-            // before the lease guard can stop the server. A device whose timeout exceeds the whole
-            // lease is still
-            // better than none.
+            // does not fire before the lease guard can stop the server. A device whose timeout
+            // exceeds the whole lease is still better than none.
             long spare =
                     firesAtNanos - now < left - LeaseMargins.KILL.toNanos()
                             ? safetyMargin(ttl).toNanos()

@@ -55,8 +55,7 @@ record WatchdogTimetable(int longest, long margin) {
             return firesIn <= left && seconds * SECOND < firesIn - LEAD ? 0 : (int) seconds;
         }
         // Linux restarts the timer when the agent dies, so the timeout must fit into the lease at
-        // any time until the
-        // next keepalive.
+        // any time until the next keepalive.
         long fits = (left - untilKeepalive(left)) / SECOND;
         long withMargin = Math.max(fits + 1 - margin, Math.max(margin, FINAL_KEEPALIVES));
         return (int) Math.min(longest, Math.min(fits, withMargin));

@@ -287,15 +287,13 @@ public final class ClusterRecordCheck {
             return !hadSyncStandbys && !Candidates.eligibility(k, view).isOutOfFailsafe(k.me());
         }
         // An operator has started this agent with an empty DCS, to continue with the remaining
-        // members. If the cluster
-        // has had a leader in another DCS since then, a third member may have succeeded that
-        // leader.
+        // members. If the cluster has had a leader in another DCS since then, a third member may
+        // have succeeded that leader.
         if (cluster.leaderSeenNanos() != null && missing.size() > 1) {
             return false;
         }
         // The leader may have changed `/sync` after it was recorded. In strict mode each of its
-        // commits is still on at
-        // least one other member.
+        // commits is still on at least one other member.
         return !hadSyncStandbys
                 || (sync.leader() != null && !missing.contains(sync.leader()))
                 || (missing.size() == 1 && k.seen().settings().replication().isStrict());

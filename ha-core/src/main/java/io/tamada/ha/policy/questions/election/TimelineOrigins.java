@@ -78,8 +78,7 @@ public final class TimelineOrigins {
         }
         if (view != null && continuesOwnTimeline(seen, view)) {
             // The origin stays unknown for now. The timeline is adopted if this member becomes the
-            // leader, and is
-            // unauthorized if another member does so first.
+            // leader, and is unauthorized if another member does so first.
             return null;
         }
         // If no origin was stored before, Patroni or an earlier release may have held the lease
@@ -140,15 +139,13 @@ public final class TimelineOrigins {
                 || !cluster.equals(seen.postgres().systemId())
                 || (!anotherLeads && view.status().optime().isZero())) {
             // The DCS knows nothing about this data, so it is accepted if it is that of a primary,
-            // from which a new
-            // cluster can start.
+            // from which a new cluster can start.
             return wasWrittenLocally(seen);
         }
         ClusterStatus.Reservation last = view.status().reservation();
         if (last != null && wasWrittenLocally(seen) && mine.timeline() >= last.timeline().value()) {
             // The number may be higher than the reserved one, because PostgreSQL skips a number
-            // that the archive
-            // already has.
+            // that the archive already has.
             return last.member().equals(seen.me().name());
         }
         MemberStatus leader = anotherLeads ? view.leaderMember() : null;

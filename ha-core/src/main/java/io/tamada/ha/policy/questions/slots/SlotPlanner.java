@@ -29,8 +29,8 @@ public record SlotPlanner(DecisionInput k, ClusterView view) {
         boolean leads = k.seen().lease() != null;
         int version = version();
         // The leader needs all slots until another member takes over. A drained member keeps them
-        // too, because it may
-        // be the leader again soon, and copying a logical slot requires a restart.
+        // too, because it may be the leader again soon, and copying a logical slot requires a
+        // restart.
         boolean noFailover = !leads && k.seen().me().tags().neverLeads();
         boolean keepForAll = version >= 110_000 && !k.seen().settings().memberSlotsTtl().isZero();
         for (MemberStatus member : view.members().values()) {
@@ -76,8 +76,7 @@ public record SlotPlanner(DecisionInput k, ClusterView view) {
         absent.addAll(fillingDisk);
         boolean clean = leads || !view.isLeaderless();
         // Patroni neither copies nor advances a slot that has the failover option, so the option is
-        // used only if no
-        // member runs Patroni.
+        // used only if no member runs Patroni.
         boolean failoverOption =
                 view.members().values().stream().allMatch(member -> member.software() != null);
         return new SlotPlan(wanted, ignored, k.paused(), clean, absent, failoverOption);
@@ -118,8 +117,7 @@ public record SlotPlanner(DecisionInput k, ClusterView view) {
         boolean exists = keepForAll ? !noFailover || fromMe : active;
         Lsn position = view.status().slots().get(SlotNames.of(member.name()));
         // The position of a member that does not follow the leader is not used, because it may have
-        // to be rewound to an
-        // earlier one.
+        // to be rewound to an earlier one.
         boolean follows =
                 member.software() == null ? !member.isPrimary() : member.replicationState() != null;
         if (from != null && follows && member.position() != null) {

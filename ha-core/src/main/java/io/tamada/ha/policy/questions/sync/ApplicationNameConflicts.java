@@ -45,8 +45,7 @@ public final class ApplicationNameConflicts {
             long senders = senders(seen, name);
             Long last = senders > 1 ? Long.valueOf(seen.now()) : before.duplicateAt().get(name);
             // Without slots, only the member key shows whether the remaining sender is the member,
-            // and that key may be
-            // one ttl old.
+            // and that key may be one ttl old.
             boolean counts = senders > 1 || (senders > 0 && !seen.settings().useSlots());
             if (last != null
                     && counts
@@ -78,8 +77,7 @@ public final class ApplicationNameConflicts {
         memory.deniedSince()
                 .forEach((name, since) -> {
                     // A host that fails before it reports its stream also leaves a sender, but that
-                    // one holds the slot
-                    // and confirms nothing.
+                    // one holds the slot and confirms nothing.
                     boolean other = streams.acknowledges(name.value()) || isSlotIdle(seen, name);
                     if (other && seen.now() - since >= grace) {
                         found.add(name);

@@ -28,8 +28,7 @@ public final class AwaitedStandby {
                 || leader.timeline() == null
                 || !(k.seen().postgres() instanceof LocalPostgres.Standby standby)
                 // The timeline is compared because the WAL receiver of a stream from a failed host
-                // stays until replay
-                // has caught up.
+                // stays until replay has caught up.
                 || (standby.isStreaming() && leader.timeline().equals(standby.timeline()))) {
             return false;
         }

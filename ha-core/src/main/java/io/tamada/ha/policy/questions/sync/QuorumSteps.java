@@ -117,8 +117,7 @@ public record QuorumSteps(
                 QuorumPlanner.leastQuorum(me, key, wanted.standbys(), candidates.memory().ready());
         int quorum = Math.max(wanted.quorum(), least);
         // Avoid a temporary quorum that is larger than the final one, because an election would
-        // need more surviving
-        // members.
+        // need more surviving members.
         int size = wanted.standbys().size();
         int number = Math.min(mode.wanted(), candidates.active().size());
         int enough = size - Math.min(Math.min(number, size), key.standbys().size() - key.quorum());

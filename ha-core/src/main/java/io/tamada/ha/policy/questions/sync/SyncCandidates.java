@@ -50,8 +50,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         rows.sort(Comparator.comparing(row -> !isNextLeader(k, row)));
         List<StandbyRow> unreported = acknowledgingWithoutReport(k, view, p);
         // A quorum includes more standbys than wanted only if they can be promoted. Any of them may
-        // acknowledge a
-        // commit, so the additional ones must also be in a preferred site.
+        // acknowledge a commit, so the additional ones must also be in a preferred site.
 
         Set<MemberName> active = new TreeSet<>();
         if (k.memory().agent().mayMemberKeysReturn(k.seen())) {

@@ -57,8 +57,7 @@ public record AgentShutdownRules(DecisionContext d, @Nullable ClusterView view) 
             return syncRemoval;
         }
         // Force is used only if the stop failed. After a successful stop, the server still appears
-        // to run only because
-        // it was probed just before it exited.
+        // to run only because it was probed just before it exited.
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.Stop _, TaskResult result)
                 && !result.succeeded()
                 && d.hasNotFired(Rule.FENCE_LEAVING)) {

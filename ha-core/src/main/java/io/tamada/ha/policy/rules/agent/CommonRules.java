@@ -96,8 +96,7 @@ public final class CommonRules {
         SlotPlan plan = keepUnknown ? wanted.keepingUnknown() : wanted;
         boolean standby = d.seen.postgres() instanceof LocalPostgres.Standby;
         // Slots that Patroni or an earlier release created may already match the plan, but must
-        // still be recorded as
-        // managed.
+        // still be recorded as managed.
         SlotRecord record = d.seen.facts().slotRecord();
         boolean recorded = record == null || record.planned(plan).equals(record);
         if (recorded && SlotComparison.isSatisfied(plan, server.slots(), standby)) {

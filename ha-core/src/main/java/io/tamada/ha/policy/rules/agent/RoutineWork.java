@@ -128,8 +128,7 @@ public final class RoutineWork {
                 () -> RecoveryConflicts.endForElection(d, view),
                 () -> CommonRules.configureUntilDone(d),
                 // Unknown slots are kept for one ttl, because the keys of other members may have
-                // expired together with
-                // the leader key.
+                // expired together with the leader key.
                 () -> CommonRules.slots(d, view, !d.raceHasLasted(d.ttl())));
     }
 }

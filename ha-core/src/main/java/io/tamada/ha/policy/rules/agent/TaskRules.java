@@ -98,8 +98,7 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
         }
         if (task instanceof PostgresTask.Promote) {
             // In maintenance mode the request is not cleared yet, because only the request permits
-            // another attempt if
-            // the promotion fails.
+            // another attempt if the promotion fails.
             return d.first(
                     () -> d.paused() ? null : LeaderRules.clearWonRequest(d, view),
                     () -> StalledPromotion.decide(d, view, d.timeWithoutProgress(Duration.ZERO)),

@@ -38,8 +38,7 @@ public final class RestoreWaitRules {
             return null;
         }
         // The partners are also checked during another member's bootstrap, so that nobody waits for
-        // that member if it
-        // fails and exits.
+        // that member if it fails and exits.
         List<String> absent = List.of();
         if (!d.memory.bootstrap.founders().complete()) {
             if (!(d.outcome(Rule.ASK_PARTNERS) instanceof Outcome.OfPartners answer)) {

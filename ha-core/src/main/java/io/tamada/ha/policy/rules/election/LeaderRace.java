@@ -201,8 +201,7 @@ record LeaderRace(
                     "the requested candidate " + target + " is not a synchronous standby");
         }
         // A candidate without a member key has probably failed, so all peers are queried with it.
-        // If their timeouts ran
-        // one after another, this member's own key could expire.
+        // If their timeouts ran one after another, this member's own key could expire.
         Set<Peer> asked = new LinkedHashSet<>(List.of(peer));
         if (view.member(target) == null) {
             asked.addAll(racePeers());

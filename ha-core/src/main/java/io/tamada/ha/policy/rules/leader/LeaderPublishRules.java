@@ -110,8 +110,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         for (TimelineHistory.Switch line : local.switches()) {
             boolean newest = line.equals(local.last());
             // The stored line is not reused if it names another member, whose abandoned timeline
-            // may have begun at the
-            // same position as this member's.
+            // may have begun at the same position as this member's.
             TimelineHistory.Switch known =
                     newest
                                     && hasOwnReservation()
@@ -179,16 +178,14 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         server.slots()
                 .forEach((name, facts) -> {
                     // PostgreSQL still shows a slot as synced after a promotion, so synced slots
-                    // are left out only in a
-                    // standby cluster.
+                    // are left out only in a standby cluster.
                     if (facts.position() != null && !(facts.synced() && d.standbyCluster())) {
                         slots.put(name, facts.position());
                     }
                 });
         LostSlots.markWithoutPosition(d, view, server, slots);
         // The leader publishes its redo point as its own slot, because after a failover it may need
-        // a rewind and the
-        // WAL from that point.
+        // a rewind and the WAL from that point.
         Lsn redo = d.standbyCluster() ? null : d.seen.facts().redo();
         slots.put(SlotNames.of(d.me()), redo == null ? position : redo);
         return new ClusterStatus(position, slots, retained(), lineage, null);

@@ -294,8 +294,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         SyncStep next = sync.next(p);
         LeaderPublishRules publish = new LeaderPublishRules(d, view);
         // The failsafe list is published first, because a synchronous standby cannot be promoted
-        // unless it is in that
-        // list.
+        // unless it is in that list.
         Eligibility rules = Eligibility.of(view, d.seen.settings());
         boolean unlisted =
                 next instanceof SyncStep.WriteKey(SyncState state)
@@ -304,8 +303,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 () -> unlisted ? publish.decide() : null,
                 () -> sync.decide(next),
                 // The checkpoint starts after the synchronous standbys are set, because the
-                // checkpointer does not apply
-                // a new setting during this checkpoint.
+                // checkpointer does not apply a new setting during this checkpoint.
                 () ->
                         !p.checkpointed() && d.hasNotFired(Rule.CHECKPOINT_AFTER_PROMOTE)
                                 ? d.operate(

@@ -108,8 +108,7 @@ public final class SwitchoverRules {
                 for (MemberName successor : ready.isEmpty() ? best : ready) {
                     if (manual || Handover.receivesWal(d, view, successor)) {
                         // An election ignores the replay backlog, so the request is rewritten to
-                        // name a candidate
-                        // without one.
+                        // name a candidate without one.
                         yield request instanceof Switchover s
                                         && !ready.isEmpty()
                                         && !ready.equals(best)
@@ -173,8 +172,7 @@ public final class SwitchoverRules {
                         ? SteppingDown.Why.SWITCHOVER
                         : SteppingDown.Why.FAILOVER;
         // For a requested site, the successor is named. A nearer standby receives all WAL sooner,
-        // and must not end the
-        // wait for that site.
+        // and must not end the wait for that site.
         Demotion.begin(d, why, request.site() == null ? request.target() : successor, maxGap);
         d.memory.start = d.memory.start.withStartRequired();
         Stop stop =

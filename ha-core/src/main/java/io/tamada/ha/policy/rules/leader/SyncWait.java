@@ -76,8 +76,8 @@ record SyncWait(
     /// member that could be promoted afterwards.
     private SuccessorSearch begin(Lsn mine) {
         // A candidate that runs Patroni is refused. If this leader failed meanwhile, the standbys
-        // that run Patroni
-        // would wait for the candidate until it withdraws the request, which Patroni never does.
+        // that run Patroni would wait for the candidate until it withdraws the request, which
+        // Patroni never does.
         List<MemberStatus> tamada = candidates.stream().filter(m -> m.software() != null).toList();
         if (tamada.isEmpty()) {
             return new SuccessorSearch.No(

@@ -62,8 +62,7 @@ public final class TimelineRules {
                 && acknowledged.isAfter(standby.position())
                 && acceptsLoss(d, view)) {
             // The acknowledged position is lowered, so that the accepted loss does not exclude this
-            // member from the
-            // next election.
+            // member from the next election.
             status = status.withAcknowledged(standby.position());
         }
         return d.overwrite(Rule.RESERVE_TIMELINE, new DcsEntry.Status(status), next);
@@ -85,8 +84,7 @@ public final class TimelineRules {
         HeldLease lease = d.seen.lease();
         ClusterStatus now = view.status();
         // Enough of the lease must remain, because a write that is applied after its expiry could
-        // erase the successor's
-        // reservation.
+        // erase the successor's reservation.
         if (unused == null
                 || !unused.own().equals(now.reservation())
                 || d.seen.data().newestTimeline() >= unused.own().timeline().value()

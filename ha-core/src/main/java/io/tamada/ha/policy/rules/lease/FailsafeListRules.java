@@ -120,14 +120,12 @@ public final class FailsafeListRules {
         if (d.memory.lease.needsVerification()
                 || d.memory.election.hasAnotherMemberLed(d.storedView())) {
             // No member is removed yet. If the lease has to be released, one of them may be the
-            // only member that can be
-            // elected.
+            // only member that can be elected.
             stored.members().forEach(members::putIfAbsent);
         }
         if (!members.isEmpty() && Candidates.isSyncActive(d, view)) {
             // Members in /sync stay in the list, because one of them may be the only candidate that
-            // the voters confirm
-            // when it returns.
+            // the voters confirm when it returns.
             stored.members()
                     .forEach((name, url) -> {
                         if (view.sync().value().includes(name)) {
@@ -139,8 +137,7 @@ public final class FailsafeListRules {
                 && view.status().reservation() != null
                 && d.seen.postgres().mayAcceptWrites()) {
             // No member is added until the new timeline is published. Until then, only this list
-            // keeps a former leader
-            // that has returned from being elected on the old timeline.
+            // keeps a former leader that has returned from being elected on the old timeline.
             members.keySet().retainAll(stored.members().keySet());
         }
         members.put(d.me(), d.seen.me().apiUrl());

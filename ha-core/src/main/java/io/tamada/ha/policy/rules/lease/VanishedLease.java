@@ -41,8 +41,7 @@ public final class VanishedLease {
         Duration left = Duration.ofNanos(endNanos(d, last) - d.seen.now());
         boolean waits = !handsOver && left.isPositive();
         // The election would query a holder without a member key anyway, so the probe is sent even
-        // if it takes longer
-        // than this wait.
+        // if it takes longer than this wait.
         boolean mayProbe =
                 holder == null
                         || left.compareTo(LeaseMargins.peerTimeout(d.seen.settings().timings()))

@@ -79,8 +79,7 @@ public final class HostRules {
         }
         if (d.memory.steppingDown == null) {
             // A switchover in progress keeps its cause, so that this member resumes as the primary
-            // if no other takes
-            // over.
+            // if no other takes over.
             Demotion.begin(d, SteppingDown.Why.FAILED_POSTGRES);
         }
         return Demotion.release(d, Rule.RELEASE_HOST_FAULT, sent, fault.problem());

@@ -58,8 +58,7 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         SlotCopy last = d.memory.standby.slotCopy();
         boolean claimed = d.memory.requests.awaitsRestartTurn();
         // A copy would wait for WAL that this standby does not receive, and the member would refuse
-        // a reinitialization
-        // meanwhile.
+        // a reinitialization meanwhile.
         if (!claimed && !standby.isStreaming() && !hasWalOf(missing)) {
             return d.skipBecause(
                     "logical slots %s are missing; this standby lacks the WAL of their consumers"
@@ -72,8 +71,7 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         }
         Upstream source = Upstreams.ofMember(leader);
         // The slots are checked first, so that this member does not leave the synchronous standbys
-        // for a copy that
-        // would fail.
+        // for a copy that would fail.
         if (!claimed) {
             if (!(d.outcome(Rule.CHECK_LOGICAL_SLOTS)
                     instanceof Outcome.OfOrder(OrderResult result))) {

@@ -141,8 +141,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
 
     private Decision awaitComparison() {
         // Polling is fast at first because commits may wait for this standby, but slow once a
-        // comparison has run,
-        // because each one opens a connection to the leader.
+        // comparison has run, because each one opens a connection to the leader.
         Duration again =
                 d.hasNotFired(Rule.COMPARE_WITH_LEADER)
                                 && !d.hasLasted(d.memory.waits.waiting(), FAST_POLLING_TIME)
@@ -175,8 +174,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     /// streaming does not start.
     private void scheduleComparisonIfNeeded(LocalPostgres.Standby standby) {
         // The leader's member key shows another branch even before the promotion. An open stream
-        // does not disprove
-        // that, because a diverged standby receives the rest of its timeline again and again.
+        // does not disprove that, because a diverged standby receives the rest of its timeline
+        // again and again.
         boolean elsewhere =
                 Timelines.relationToLeader(view, d.seen.data().lineage(), standby.position())
                         .isDiverged();

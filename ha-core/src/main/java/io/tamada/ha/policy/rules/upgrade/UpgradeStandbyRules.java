@@ -122,8 +122,7 @@ record UpgradeStandbyRules(DecisionContext d, UpgradeActions act, UpgradeRecord 
             return act.run(UpgradeTask.LINK);
         }
         // The clone waits for the first commit. A delayed standby would replay that commit late
-        // unless its copy already
-        // has it.
+        // unless its copy already has it.
         return act.hasPrimary() && (record.firstCommit() != null || record.analyzed())
                 ? act.run(UpgradeTask.SET_ASIDE)
                 : act.await("a primary to clone");
