@@ -170,14 +170,14 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                             .formatted(String.join(" and ", expected)));
         } else if (tls && !expected.equals(List.of(TlsSettings.CERTIFICATE))) {
             warn(
-                    "the new files expect the certificate in %s, as the member's does; install it and its key where they say"
+                    "the new files expect the certificate in %s, as on the existing member; install the certificate and its key at the paths in those files"
                             .formatted(String.join(" and ", expected)));
         }
         joining.forEach((name, written) ->
                 MemberFiles.wildcardListenSettings(member, written)
                         .forEach(setting ->
                                 warn(
-                                        "%s.yml: %s has all addresses, because a host may resolve its own name to 127.0.1.1; to listen on one, give the host's IP address"
+                                        "%s.yml: %s is set to listen on all addresses, because a host may resolve its own name to 127.0.1.1; to listen on only one, give the host's IP address"
                                                 .formatted(name, setting))));
         warnOfNetworks(hosts, MemberFiles.withMember(member, hosts));
         String advice =

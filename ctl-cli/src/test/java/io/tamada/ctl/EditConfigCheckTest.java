@@ -49,7 +49,7 @@ class EditConfigCheckTest {
                         problem  configuration: synchronus_mode: unknown key; did you mean 'synchronous_mode'?
                         problem  pg0: postgresql.parameters.work_mem: bad
                         warning  pg0: postgresql.pg_hba: old (not caused by this change)
-                        warning  pg1: not checked: Patroni cannot try a configuration, and does not keep a bad one out
+                        warning  pg1: not checked: Patroni cannot try a configuration, and applies it even if it is faulty
                         Needs a restart of pg0:
                           max_connections: 100 -> 200
                         Order of 'tamadactl restart --rolling':
@@ -106,7 +106,7 @@ class EditConfigCheckTest {
                         "{\"tool\": \"push --password ****** s3://me:******@host\"}");
 
         assertThat(bench.run("edit-config batman --undo --force").err())
-                .contains("The history keeps no secrets, and those in tool have changed");
+                .contains("The secrets in tool have changed");
         assertThat(bench.run("edit-config batman --undo", "").err())
                 .contains("no secret was given");
         assertThat(bench.valueOf("config")).isEqualTo(stored);

@@ -391,7 +391,7 @@ class MemberCommandsTest {
                 "GET /patroni",
                 200,
                 "{\"state\": \"running\", \"tamada\": {\"alarms\": [{\"code\": \"reinit_failed\"}], \"alarm\":"
-                        + " \"the data could not be copied anew (no pg_hba.conf entry)\"}}");
+                        + " \"reinitialization failed (no pg_hba.conf entry)\"}}");
         CtlFixture.CommandRun ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
         assertThat(ran.out())
                 .contains("Failed: reinitialize for member pg1", "no pg_hba.conf entry")

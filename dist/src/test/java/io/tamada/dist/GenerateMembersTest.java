@@ -153,7 +153,7 @@ class GenerateMembersTest {
         Path narrow = folder.resolve("c.yml");
         Files.writeString(narrow, Files.readString(narrow).replace("0.0.0.0:", "10.77.0.3:"));
         assertThat(generate(0, ". --join c.yml d=db2"))
-                .contains("restapi.listen has all addresses");
+                .contains("restapi.listen is set to listen on all addresses");
         assertThat(file("d").at("raft", "bind_addr")).isEqualTo("0.0.0.0:2222");
         assertThat(file("d").at("restapi", "listen")).isEqualTo("0.0.0.0:8008");
         assertThat(file("d").at("postgresql", "listen")).isEqualTo("0.0.0.0:5432");

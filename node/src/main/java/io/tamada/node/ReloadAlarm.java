@@ -12,7 +12,7 @@ final class ReloadAlarm {
     private static final Finding PROBLEM =
             AlarmCode.warning("reload_refused", "Reload was refused")
                     .finding(
-                            "the agent has refused its last reload and keeps the previous configuration; it may not start again with its files",
+                            "the last reload failed, so the agent keeps the previous configuration; it may fail to start with the current files",
                             "run tamadactl reload CLUSTER to see the cause, correct it, and reload again");
 
     private volatile boolean raised;

@@ -191,7 +191,8 @@ final class RunningNode implements HostProgram {
             if (problem != null) {
                 LOG.log(
                         System.Logger.Level.ERROR,
-                        "The archive has a hole until this member is started again: " + problem);
+                        "The WAL archive is incomplete until this member is started again: "
+                                + problem);
             }
             return problem == null;
         } catch (InterruptedException _) {

@@ -51,7 +51,7 @@ class PreviousConfigTest {
         Answer answer = ask("");
 
         assertThat(answer.status()).isEqualTo(409);
-        assertThat(answer.body()).contains("those in token have changed");
+        assertThat(answer.body()).contains("The secrets in token have changed");
     }
 
     @Test

@@ -343,7 +343,7 @@ public final class ClusterDcs implements AutoCloseable {
                     .owners(deadline())
                     .orElseThrow(() ->
                             new ClientException.Unavailable(
-                                    "Could not read the DCS: it did not name the members of its servers",
+                                    "Could not read the DCS: it did not report which member runs each of its servers",
                                     new IOException("no response")));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -242,7 +242,8 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
             return Results.unknown(
                     Reason.TIMED_OUT,
                     Changed.MAYBE,
-                    sent.message() + "\nThe request is still in the DCS, or no new leader serves");
+                    sent.message()
+                            + "\nThe request is still pending in the DCS, or the new leader is not running yet");
         }
         String message = (accepted ? sent.message() + "\n" : "") + watch.message();
         MemberName successor = watch.successor();
@@ -325,7 +326,9 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                                         .formatted(member.name(), status, body));
             }
         }
-        access.progress().warning("no member has cancelled it, so it is removed from the DCS");
+        access.progress()
+                .warning(
+                        "no member could cancel the request, so it is removed from the DCS directly");
         return switch (access.dcs()
                 .write(new DcsEntry.Failover(null), Precondition.at(asked.revision()))) {
             case WriteResult.Applied _ -> Results.done("");

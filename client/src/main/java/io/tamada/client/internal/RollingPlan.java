@@ -123,7 +123,7 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
         if (!isDispensable(standby)) {
             throw new InvalidRequest(
                     Reason.MEMBER_NEEDED,
-                    "%s is the last synchronous standby and no other member can replace it; add a standby, or restart it by name and accept the gap"
+                    "%s is the last synchronous standby and no other member can replace it; add a standby, or restart it by name and accept the time without a synchronous standby"
                             .formatted(standby.name()));
         }
     }

@@ -160,7 +160,7 @@ public final class AgentKeys {
             new Flag(
                     "restapi.public_config",
                     false,
-                    "Makes `GET /config` an ordinary read, which shows any secret in the dynamic configuration. Otherwise it needs what a change needs.");
+                    "Makes `GET /config` an ordinary read, which shows any secret in the dynamic configuration. Otherwise it requires the same authorization as a change.");
 
     /// When the backlog is full, a client retries only after a second. Any burst of health checks
     /// fills Patroni's backlog of five.

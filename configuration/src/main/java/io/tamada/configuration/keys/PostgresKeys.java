@@ -63,7 +63,7 @@ public final class PostgresKeys {
             new Flag(
                     "postgresql.trial_start",
                     true,
-                    "Tries each change of the parameters and access rules in a temporary server, and keeps out what fails or would lock out the agent or replication.");
+                    "Tests each change of the parameters and access rules in a temporary server. A change is not applied if it fails, or would lock out the agent or replication.");
 
     public static final Amount PG_CTL_TIMEOUT =
             new Amount(

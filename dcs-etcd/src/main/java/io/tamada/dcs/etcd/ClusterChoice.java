@@ -69,7 +69,7 @@ final class ClusterChoice {
             }
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "{0}. Most of the configured addresses show that cluster, so it is used from now on",
+                    "{0}. Most of the configured addresses belong to that cluster, so it is used from now on",
                     describe(server));
             confirmed.clear();
             foreign.values().removeIf(other -> other == id);

@@ -117,7 +117,7 @@ final class GroupFormation {
                                 .collect(
                                         Collectors.joining(
                                                 ", ",
-                                                "this node has no Raft data, and waits for partners that may have the cluster: ",
+                                                "this node has no Raft data, and waits for partners that may have the data of an existing cluster: ",
                                                 "")),
                         "start them, or correct raft.password, TLS or the firewall; only if one is gone for good, remove it from raft.partner_addrs");
         if (!needsOperator) {

@@ -39,7 +39,7 @@ class MembershipTest {
             group.start(1, group.settings(1), GroupFormation.Quorum.ALL);
             group.start(2, group.settings(2), GroupFormation.Quorum.ALL);
 
-            awaitAlarm(group, 1, "may have the cluster: " + group.address(0));
+            awaitAlarm(group, 1, "an existing cluster: " + group.address(0));
             assertThat(group.node(2).canVote()).isFalse();
 
             group.heal();

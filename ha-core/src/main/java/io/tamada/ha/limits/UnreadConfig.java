@@ -30,7 +30,8 @@ public final class UnreadConfig {
 
     /// The error message of a command that needs the configuration.
     public static final String REFUSAL =
-            "The config key is past a limit or not valid UTF-8, and is not read; " + REMEDY;
+            "The config key cannot be read, because it exceeds a limit or is not valid UTF-8; "
+                    + REMEDY;
 
     private UnreadConfig() {}
 

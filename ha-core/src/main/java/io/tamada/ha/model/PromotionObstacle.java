@@ -32,7 +32,7 @@ public enum PromotionObstacle {
             case BACKOFF -> "its last promotion failed";
             case DCS_UNREACHABLE -> "it cannot reach the DCS";
             case NOT_CAUGHT_UP ->
-                    "its data is a copy or has a gap in its WAL, and has not caught up with a leader";
+                    "it has not caught up with a leader since its data was copied or lost WAL";
         };
     }
 

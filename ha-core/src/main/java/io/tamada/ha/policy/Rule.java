@@ -43,13 +43,16 @@ public enum Rule {
             "the DCS has no initialize key and this member is a standby: start the agent on the primary first"),
     ASK_RECORDS(
             "the DCS may be outdated: asking %s for the last state of the cluster that they have seen"),
-    ASK_MEMBERS("the DCS is older than what this member knows: requesting the status of %s"),
+    ASK_MEMBERS(
+            "the DCS is older than the cluster state that this member last saw: requesting the status of %s"),
     ASK_UPSTREAM("the DCS is empty: checking whether the last upstream %s is in service"),
     REPLACE_OLD_CONFIG("the DCS has gone back to an earlier configuration: writing the latest one"),
     READ_WAL_END(
-            "checking that the data directory is not older than what this member has written before"),
-    MEMBERS_IN_OTHER_DCS("skipping the leader race: this DCS is outdated, and %s may use another"),
-    LEADER_IN_OTHER_DCS("skipping the leader race: this DCS is outdated, and %s leads in another"),
+            "checking that the data directory still has all the WAL that this member has written"),
+    MEMBERS_IN_OTHER_DCS(
+            "skipping the leader race: this DCS is outdated, and %s may be using another DCS"),
+    LEADER_IN_OTHER_DCS(
+            "skipping the leader race: this DCS is outdated, and %s is the leader in another DCS"),
     DELETE_LEFTOVER_KEY("deleting the key /%s of a previous cluster with this name"),
     CLAIM_CLUSTER("writing the system identifier %s to the initialize key"),
 
@@ -60,8 +63,8 @@ public enum Rule {
     EMPTY_IN_PAUSE("running with empty data directory"),
     ASK_PARTNERS("there is no cluster yet: checking that the partners in the DCS have registered"),
     WAIT_FOR_PARTNERS(
-            "not creating a cluster: a partner that has not registered may be set to restore it: %s"),
-    WAIT_FOR_RESTORE("not creating a cluster: %s is set to restore it"),
+            "not creating a cluster: a partner that has not registered yet may be configured to restore it from a backup: %s"),
+    WAIT_FOR_RESTORE("not creating a cluster: %s is configured to restore it from a backup"),
     WIN_BOOTSTRAP("trying to bootstrap a new cluster"),
     BOOTSTRAP("trying to bootstrap a new cluster: acquired the initialize key"),
     BOOTSTRAP_STANDBY_LEADER("trying to bootstrap a new standby leader"),
@@ -139,7 +142,7 @@ public enum Rule {
     NO_RACE_WHILE_HUNG("skipping the leader race: PostgreSQL accepts no new connections"),
     NOT_IN_FAILSAFE("skipping the leader race: this member is not in the failsafe list"),
     PROMISE_MAY_RUN(
-            "skipping the leader race: before it restarted, this member may have allowed a primary to go on without the DCS"),
+            "skipping the leader race: a primary may still be running on the failsafe consent that this member gave before it restarted"),
     NOT_SYNCHRONOUS("skipping the leader race: only synchronous standbys may be promoted: %s"),
     RACE_BACKOFF("wal position moved since last heart beat loop: %s s until the leader race"),
     STOP_RECEIVER(
@@ -162,9 +165,10 @@ public enum Rule {
     WAIT_FOR_LIVE_PEERS("waiting for the WAL position of %s, which may be ahead"),
     WAIT_FOR_MEMBER_AHEAD(
             "not promoting yet, because more WAL than maximum_lag_on_failover would be lost: %s"),
-    WAIT_FOR_MEMBERS("waiting for %s to start, for up to one ttl: they may know a later leader"),
+    WAIT_FOR_MEMBERS(
+            "waiting for %s to start, for up to one ttl: they may have followed a more recent leader"),
     DCS_OUTDATED(
-            "not promoting: the DCS is empty or older than the data, and %s may lead elsewhere or have commits that this member lacks; start them and let them lead, or make sure that they are off and give up what they have beyond %s with tamadactl failover"),
+            "not promoting: the DCS is empty or older than the data, and %s may be running as the leader or have commits that this member lacks; start them, or make sure that they are stopped and run tamadactl failover, which discards their commits after %s"),
     TWO_BRANCHES(
             "not promoting: this member and %s are on different branches, and both may have acknowledged commits"),
     WIN_RACE("won the leader race: acquiring the leader key"),
@@ -202,7 +206,7 @@ public enum Rule {
     BEGIN_SCHEDULED_SWITCHOVER(
             "the scheduled switchover is due: removing its time from the request"),
     NAME_READY_CANDIDATE(
-            "naming %s in the switchover request, because the other candidates have a replay backlog"),
+            "choosing %s for the switchover, because the other candidates still have WAL to replay"),
     HAND_OVER("switchover: demoting self in favor of %s"),
     WAIT_FOR_CANDIDATE(
             "stopped for a switchover: keeping the leader key until the candidate has all WAL: %s"),

@@ -214,7 +214,8 @@ final class DecisionExecutor {
                 && observer.isViewStale(context.time().nanos())) {
             // A lease that began and expired since the election may have left no trace in the DCS.
             context.keeper().abandon();
-            return new LeaseResult.Unknown("granted more than one ttl after the DCS was read");
+            return new LeaseResult.Unknown(
+                    "the lease was granted more than one ttl after the DCS was read");
         }
         if (result instanceof LeaseResult.Granted(LeaseGrant grant)) {
             observer.updateView(view -> ViewUpdate.leading(view, grant));

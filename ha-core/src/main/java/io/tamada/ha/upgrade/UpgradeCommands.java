@@ -72,7 +72,7 @@ public record UpgradeCommands(
         if (phase == Phase.FINISHED
                 ? !isLost(DataOffer::upgraded)
                 : phase == Phase.RESUMING && successorCanTakeOver() && !isStalled()) {
-            return new Refused("The upgrade is finished, so there is no way back");
+            return new Refused("The upgrade is finished, so it cannot be rolled back");
         }
         if (next != null) {
             return takeover(record.revertingTo(next, REQUESTED), assumeStopped);
@@ -80,7 +80,7 @@ public record UpgradeCommands(
         MemberName held = record.plan().held();
         return new Refused(
                 held == null
-                        ? "No standby was held on the old version, so there is no way back; restore a backup"
+                        ? "No standby was held on the old version, so the upgrade cannot be rolled back; restore a backup"
                         : held
                                 + " cannot take over: its agent must respond, and it needs its old data and the programs of version "
                                 + record.plan().from().version()
@@ -127,7 +127,8 @@ public record UpgradeCommands(
                         && record.plan().roles().keySet().stream()
                                 .anyMatch(name -> record.progressOf(name) != Progress.LINKED);
         if (canRollBack && !hasPrimary()) {
-            return new Refused("The way back is kept while the new version has no running primary");
+            return new Refused(
+                    "The upgrade cannot be finished while the new version has no running primary");
         }
         if (settings.paused()) {
             return new Refused(
@@ -136,7 +137,7 @@ public record UpgradeCommands(
         List<MemberName> behind = notUpgraded(record, view);
         return canRollBack && !behind.isEmpty()
                 ? new Refused(
-                        "The way back is kept until "
+                        "The upgrade cannot be finished until "
                                 + behind
                                 + " have a commit of the new version; wait for them, repair them or stop them")
                 : new Accepted(record.withPhase(Phase.FINISHED));

@@ -51,7 +51,7 @@ class AbandonedWalRulesTest {
         Finding alarm = WaitAlarms.problem(a.observation(), a.runCycle().last());
 
         assertThat(Objects.requireNonNull(alarm).text())
-                .contains("b goes first")
+                .contains("waiting a limited time for b")
                 .doesNotContain("tamadactl failover");
     }
 

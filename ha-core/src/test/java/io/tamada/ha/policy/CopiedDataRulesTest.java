@@ -47,7 +47,10 @@ class CopiedDataRulesTest {
     void a_standby_with_a_gap_in_its_wal_is_promoted_only_on_request() {
         Given standby = given().config("synchronous_mode", "quorum").sync("b", "a", 0);
         standby.walGap = true;
-        standby.nobodyLeads().runCycle().holds(Rule.NOT_THE_HEALTHIEST).because("a gap in its WAL");
+        standby.nobodyLeads()
+                .runCycle()
+                .holds(Rule.NOT_THE_HEALTHIEST)
+                .because("copied or lost WAL");
         standby.failoverTo("a").runCycle().ends(Rule.PROMOTE);
     }
 

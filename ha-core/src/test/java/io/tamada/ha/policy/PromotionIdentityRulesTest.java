@@ -228,7 +228,7 @@ class PromotionIdentityRulesTest {
         published(candidate(EARLIER, 9000), LATER)
                 .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST)
-                .because("another promotion");
+                .because("a different promotion");
         published(candidate(LATER, 1000), LATER)
                 .peer("c", standbyAt(9000).lineage(EARLIER))
                 .runCycle()

@@ -37,7 +37,8 @@ class RestoreWaitRulesTest {
 
         assertThat(WaitAlarms.problem(waiting.observation(), later.last()))
                 .satisfies(alarm -> assertThat(alarm.code().id()).isEqualTo("awaits_restore"))
-                .satisfies(alarm -> assertThat(alarm.message()).contains("b is set to restore"));
+                .satisfies(alarm ->
+                        assertThat(alarm.message()).contains("b is configured to restore"));
     }
 
     @Test

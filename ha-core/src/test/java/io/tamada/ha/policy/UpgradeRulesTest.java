@@ -278,7 +278,7 @@ class UpgradeRulesTest {
                 stopped(upgraded(Role.HOLD).revertingTo(A, ""), Stage.PARKED).leader(null).paused();
         a.runCycle();
         after(Duration.ofDays(1), a).runCycle().goes(Rule.MAJOR_UPGRADE).because("resume");
-        a.config("pause", false).runCycle().goes(Rule.MAJOR_UPGRADE).because("unfenced");
+        a.config("pause", false).runCycle().goes(Rule.MAJOR_UPGRADE).because("not fenced");
         a.upgrade(record(a).with(B, Progress.STOPPED).with(C, Progress.STOPPED))
                 .runCycle()
                 .passes(Rule.UPGRADE_ACQUIRES);

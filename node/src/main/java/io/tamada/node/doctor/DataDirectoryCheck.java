@@ -85,7 +85,7 @@ final class DataDirectoryCheck implements Check {
         if (obstacle != null) {
             found.add(
                     Topic.DATA_DIRECTORY.warning(
-                            "there is no place for the WAL of lost commits: " + obstacle.message(),
+                            "the WAL of lost commits cannot be saved: " + obstacle.message(),
                             "after a failover that loses commits, this member is neither rewound nor cloned",
                             "set postgresql.keep_diverged_wal to a directory on a disk with free space"));
         }

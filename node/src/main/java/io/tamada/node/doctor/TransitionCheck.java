@@ -33,7 +33,7 @@ public final class TransitionCheck implements Check {
                         Topic.SECRETS.warning(
                                 context.nameAndLocation(name.split("\\."))
                                         + ": a change is not finished",
-                                "this member still accepts what the change is meant to replace",
+                                "this member still accepts a second password, or connections without TLS",
                                 "finish the change on all members as docs/security.md describes, which removes this setting"))
                 .toList();
     }

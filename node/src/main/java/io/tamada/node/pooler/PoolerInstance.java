@@ -149,7 +149,7 @@ final class PoolerInstance {
                         name,
                         shared
                                 ? withName(
-                                        "is any one of the processes that share this port (so_reuseport), so it is not paused in a switchover, and follows a new primary late")
+                                        "shares its port with other processes (so_reuseport), so it is not paused in a switchover, and follows a new primary late")
                                 : null);
         return shared;
     }
@@ -172,7 +172,7 @@ final class PoolerInstance {
                         name,
                         login == LoginSource.DATABASE
                                 ? withName(
-                                        "looks up the agent's user with auth_query, so it cannot be repointed after the loss of that server, and may stay paused")
+                                        "looks up the agent's user with auth_query, so if that server fails, the agent cannot redirect it to the new primary, and it may stay paused")
                                 : null);
     }
 

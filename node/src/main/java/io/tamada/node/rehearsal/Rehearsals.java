@@ -127,7 +127,8 @@ public final class Rehearsals implements AutoCloseable {
                         if (!threads.isShutdown()) {
                             LOG.log(
                                     System.Logger.Level.WARNING,
-                                    "Could not rehearse a failover with " + name,
+                                    "Could not check the connections that a failover needs to "
+                                            + name,
                                     e);
                             Thread.sleep(AFTER_ERROR);
                         }

@@ -57,7 +57,7 @@ public record FailoverOutlook(
         String shortcomings) {
 
     private static final String NOT_REHEARSED =
-            "the requests of an election have not been tried yet";
+            "the members have not yet checked that they can reach each other";
 
     private static final String NOT_CHECKED = "this client does not trust a standby's certificate";
 
@@ -113,7 +113,7 @@ public record FailoverOutlook(
                         shortcomings.isEmpty() ? "" : "; but " + shortcomings,
                         slotsMissing.isEmpty()
                                 ? ""
-                                : "; it could lose the logical slots %s, of which a candidate has no verified copy"
+                                : "; it could lose the logical slots %s, because a candidate has no verified copy of them"
                                         .formatted(slotsMissing),
                         slotsAhead.isEmpty()
                                 ? ""
@@ -329,7 +329,7 @@ public record FailoverOutlook(
                             facts, reached.and(to -> !routes.fails(from, to, Route.FAILSAFE)));
         });
         if (eligible.isEmpty()) {
-            return "the requests between the standbys fail, so none would get enough votes";
+            return "the standbys cannot query each other, so none would get enough votes";
         }
         if (survivors(facts).stream()
                 .allMatch(name ->

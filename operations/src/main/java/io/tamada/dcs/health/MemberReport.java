@@ -81,7 +81,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
         Object wal = document.get("xlog") != null ? document.get("xlog") : document.get("wal");
         if (!(wal instanceof Map<?, ?> positions)) {
             return new PeerAnswer.Silent(
-                    "responded without a WAL position, state: " + state(),
+                    "its agent responds, but PostgreSQL does not (state: " + state() + ")",
                     has(MemberRole.UNINITIALIZED),
                     !section("patroni").isEmpty());
         }

@@ -47,7 +47,7 @@ public record TrialResult(MemberStatus member, int status, Map<?, ?> answer, Str
 
     String whyNotTried() {
         if (member.software() == null) {
-            return "Patroni cannot try a configuration, and does not keep a bad one out";
+            return "Patroni cannot try a configuration, and applies it even if it is faulty";
         }
         return List.of(404, 405, 501).contains(status)
                 ? member.software() + " cannot try a configuration"

@@ -106,7 +106,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
             return new Claim(
                     id,
                     false,
-                    "the DCS does not list %s yet, so the next primary would create them again"
+                    "the slots %s are not recorded in the DCS yet, so the next primary would create them again"
                             .formatted(unlisted));
         }
         return ahead.isEmpty()
@@ -114,7 +114,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                 : new Claim(
                         id,
                         false,
-                        "the consumers of %s can get commits that no standby has; to prevent that takes PostgreSQL 17.11 or 18.6, a synchronous mode, the slot option failover, synchronized_standby_slots, and no ALTER SYSTEM, ROLE or DATABASE for output_plugin_libraries"
+                        "the consumers of %s can get commits that no standby has; preventing that requires PostgreSQL 17.11 or 18.6, a synchronous mode, the slot option failover, synchronized_standby_slots, and no ALTER SYSTEM, ROLE or DATABASE for output_plugin_libraries"
                                 .formatted(ahead));
     }
 
@@ -136,7 +136,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
         return new Claim(
                 id,
                 local < needed,
-                "a commit needs %d of the standbys in /sync, of which %d would be lost with site %s"
+                "a commit needs %d of the synchronous standbys, of which %d would be lost with site %s"
                         .formatted(needed, local, site));
     }
 
@@ -188,7 +188,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
             return new Claim(
                     id,
                     true,
-                    "the leader has published that all its commits wait for the standbys in /sync");
+                    "the leader reports that all its commits wait for the synchronous standbys");
         }
         MemberObservations observed = leader.observed();
         String level = observed.synchronousCommit();
@@ -202,7 +202,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                         ? new Claim(
                                 id,
                                 true,
-                                "the leader waits for the standbys in /sync, and no default weakens synchronous_commit")
+                                "the leader waits for the synchronous standbys, and synchronous_commit is not local or off by default")
                         : new Claim(
                                 id,
                                 false,
@@ -215,7 +215,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
     public static Claim dcsSurvives(HealthFacts facts, StoreServers.@Nullable Listing voters) {
         String id = "dcs_outlives_leader";
         return switch (voters) {
-            case null -> new Claim(id, null, "the servers of the DCS are not observed");
+            case null -> new Claim(id, null, "the servers of the DCS are not monitored");
             case StoreServers.Listing.Unknown(String problem) ->
                     new Claim(id, null, "the voters of the DCS could not be listed: " + problem);
             case StoreServers.Listing.Seen(var all) -> {
@@ -270,7 +270,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                         : new Claim(
                                 id,
                                 true,
-                                "after a failover, commits would wait for up to 15 s, and then be on one host alone "
+                                "after a failover, commits would wait for up to 15 s, and then be stored on only one host "
                                         + delay);
             }
         }

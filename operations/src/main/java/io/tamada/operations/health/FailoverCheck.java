@@ -26,7 +26,7 @@ final class FailoverCheck implements ClusterCheck {
                                     .finding(
                                             "a failover would stop writes for about %d s, until this member has replayed its WAL"
                                                     .formatted(seconds),
-                                            "find what slows its replay; until then, tag it nofailover and nosync if the other standbys suffice")
+                                            "find out why its replay is slow; until then, tag it nofailover and nosync if there are enough other standbys")
                                     .about(replay.member().value()))
                     .toList();
         }

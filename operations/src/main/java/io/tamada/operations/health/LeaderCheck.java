@@ -35,7 +35,8 @@ final class LeaderCheck implements ClusterCheck {
                                     "there is no leader", cluster.command("why"))));
         } else if (holder != null && facts.servingLeader() == null && !facts.isLeaderUnknown()) {
             String message =
-                    holder + " holds the leader key, but is not seen to serve as the leader";
+                    holder
+                            + " holds the leader key, but does not appear to be running as the leader";
             found.add(
                     noteIf(
                             temporary,

@@ -74,7 +74,7 @@ final class MembersCheck implements ClusterCheck {
                             cluster.activity() != null,
                             HealthReasons.MISSING
                                     .finding(
-                                            "is missing: its key has left the DCS",
+                                            "is missing: its member key is no longer in the DCS",
                                             "start it" + removalAdvice(cluster, name))
                                     .about(name)));
         }

@@ -114,7 +114,11 @@ public final class RehearsedRoutes {
             return new Claim(id, false, failed.getFirst().sentence());
         }
         if (!unobserved.isEmpty()) {
-            return new Claim(id, null, unobserved.getFirst() + " reports no rehearsals");
+            return new Claim(
+                    id,
+                    null,
+                    unobserved.getFirst()
+                            + " does not report checks of its connections to the other members");
         }
         if (!pending.isEmpty() || !outdated.isEmpty()) {
             Entry first = (pending.isEmpty() ? outdated : pending).getFirst();
@@ -125,7 +129,9 @@ public final class RehearsedRoutes {
                             .formatted(first.from(), first.route().code(), first.to()));
         }
         return new Claim(
-                id, true, "every member has tried its requests and logins with the others");
+                id,
+                true,
+                "every member has checked that it can reach the others and log in to them");
     }
 
     /// Returns one finding for each member and code, however many routes share the mistake.

@@ -102,7 +102,11 @@ final class RiskCheck implements ClusterCheck {
         }
         String transitional = report.observed().transitionalSettings();
         if (transitional != null) {
-            found.add(risk("a change is not finished: it still has " + transitional, FINISH));
+            found.add(
+                    risk(
+                            "a change of passwords or TLS is not finished: the configuration still has "
+                                    + transitional,
+                            FINISH));
         }
         List<String> readOnly = report.observed().readOnly();
         if (member.isPrimary()

@@ -119,7 +119,7 @@ final class StandbyCheck implements ClusterCheck {
                     && Boolean.FALSE.equals(duty.done().apply(own.observed()))) {
                 found.add(
                         HealthReasons.LACKS_SETTING.finding(
-                                "would not %s after a promotion, as %s does"
+                                "would not %s after a promotion, although %s does"
                                         .formatted(duty.what(), leader),
                                 "compare " + duty.settings() + " on both, also in included files"));
             }

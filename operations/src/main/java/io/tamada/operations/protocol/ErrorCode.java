@@ -23,7 +23,7 @@ public enum ErrorCode {
     DCS_REJECTED("The DCS refused the write, for example because of a quota."),
     CONFLICT("The key, the leader or the confirmed plan has changed meanwhile."),
     NO_LEADER("The cluster has no leader."),
-    NO_CANDIDATE("No member that was asked for can be promoted now."),
+    NO_CANDIDATE("None of the requested members can be promoted now."),
     BUSY("The member runs another task, or has too many requests."),
     NOT_READY("It is too early: PostgreSQL or the agent is starting or stopping."),
     UNREACHABLE("A member that is needed does not respond."),

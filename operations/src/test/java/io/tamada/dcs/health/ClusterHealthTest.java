@@ -806,7 +806,7 @@ class ClusterHealthTest {
                         + ", 'tags': {'nofailover': true}, 'tamada': {'observed': {'recovery_min_apply_delay': '1h'}}");
         assertThat(writesSurvive().holds()).isTrue();
         assertThat(writesSurvive().observation())
-                .contains("on one host alone until c has replayed", "is 1h");
+                .contains("on only one host until c has replayed", "is 1h");
 
         config.put("synchronous_mode_strict", true);
         assertThat(writesSurvive().holds()).isFalse();

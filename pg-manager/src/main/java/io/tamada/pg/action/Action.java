@@ -10,16 +10,16 @@ public enum Action {
     KILL_ORPHANED_PROGRAMS(
             InPause.ALLOWED,
             "kill leftover programs that still write to the data directory",
-            "the data is about to be replaced, and they have outlived an earlier agent"),
+            "the data is about to be replaced, and they were left running by an earlier agent"),
     KILL_STALLED_REWIND(
             InPause.ALLOWED,
             "kill pg_rewind",
-            "it makes no progress, its source does not respond, and the member has been given another"),
+            "it makes no progress, its source does not respond, and the member has a new source"),
 
     // The data directory.
     DELETE_DATA(
             InPause.ALLOWED,
-            "delete the old data before it is created anew",
+            "delete the old data before a clone or a bootstrap",
             "a clone replaces the data, or a recorded clone or bootstrap has not finished"),
     SET_BOOTSTRAP_ASIDE(
             InPause.ALLOWED,
@@ -35,7 +35,7 @@ public enum Action {
             "pg_rewind has copied them from the source, before PostgreSQL 11"),
     DELETE_UNCONFIRMED_WAL(
             InPause.ALLOWED,
-            "delete saved WAL of commits that probably no client saw acknowledged",
+            "delete saved WAL of commits that were probably never acknowledged",
             "its commits were probably never acknowledged, and newer WAL or a repair needs the room"),
     ERASE_ABANDONED_WAL(
             InPause.ALLOWED,
@@ -48,7 +48,7 @@ public enum Action {
     DELETE_OLD_VERSION(
             InPause.ALLOWED,
             "delete data of the old version",
-            "the new version has run on its table files, or the upgrade is finished"),
+            "the new version has already used its table files, or the upgrade is finished"),
     DELETE_NEW_VERSION(
             InPause.ALLOWED,
             "delete data of the new version",
@@ -70,7 +70,7 @@ public enum Action {
     GIVE_UP_RESTORE(
             InPause.ALLOWED,
             "kill restore_command",
-            "a slow archive keeps a standby from its own WAL or its stream; in a pause, only while its upstream accepts connections"),
+            "a slow archive keeps a standby from replaying its local WAL or from streaming; in a pause, only while its upstream accepts connections"),
     PROMOTE_WITHOUT_ARCHIVE(
             InPause.ALLOWED,
             "kill restore_command to finish the promotion",

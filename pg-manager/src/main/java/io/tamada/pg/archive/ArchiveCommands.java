@@ -152,7 +152,7 @@ final class ArchiveCommands {
     @Nullable String archiveAlone(String command, Path file) throws InterruptedException {
         try (StagingDirectory outbox = new StagingDirectory(data, file)) {
             return wouldArchiveWrongFile(command, file)
-                    ? "archive_command has no %%p, and would archive another %s than the one that was kept for it"
+                    ? "archive_command has no %%p, so it would not archive the saved copy of %s"
                             .formatted(file.getFileName())
                     : archive(command, outbox.stage());
         } catch (IOException e) {

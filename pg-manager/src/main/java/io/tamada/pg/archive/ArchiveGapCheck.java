@@ -174,7 +174,7 @@ final class ArchiveGapCheck {
                     "the archive has "
                             + history
                             + " of a server that was promoted outside the cluster, so a restore to the latest timeline fails or follows that server",
-                    "stop that server, then run tamadactl switchover, which passes over its timeline; until then restore to timeline "
+                    "stop that server, then run tamadactl switchover, which moves the cluster to a higher timeline; until then, restore to timeline "
                             + subject.current().value());
         }
 
@@ -183,7 +183,7 @@ final class ArchiveGapCheck {
                     "the archive lacks "
                             + missing
                             + " from before a change of roles, so a restore of an earlier backup silently ends before it",
-                    "start the former primary, which delivers its WAL; if it is lost, take a new base backup, then run: tamadactl edit-config -s archived_timeline="
+                    "start the former primary, which then archives its WAL; if it is lost, take a new base backup, then run: tamadactl edit-config -s archived_timeline="
                             + subject.current().value());
         }
     }

@@ -286,7 +286,7 @@ final class BacklogArchiver implements AutoCloseable {
                                                         ? " (and " + (names.size() - 1) + " more)"
                                                         : "",
                                                 error == null ? "" : ": " + error),
-                                "repair archiving, and the agent delivers it; if the archive has a complete copy already, or its timeline was abandoned, delete "
+                                "repair archiving, and the agent will archive it; if the archive has a complete copy already, or its timeline was abandoned, delete "
                                         + queue.ready(first)));
     }
 
@@ -342,7 +342,7 @@ final class BacklogArchiver implements AutoCloseable {
         } catch (IOException e) {
             return Optional.of(
                     AlarmCode.WAL_NOT_ARCHIVED.finding(
-                            "could not remove a temporary directory among the WAL: "
+                            "could not remove a temporary directory in the WAL directory: "
                                     + Errors.text(e),
                             ""));
         }
@@ -403,7 +403,7 @@ final class BacklogArchiver implements AutoCloseable {
         } catch (IOException e) {
             return Optional.of(
                     AlarmCode.WAL_NOT_ARCHIVED.finding(
-                            "WAL that is not archived would be lost, and could not be copied to %s (%s): %sprovide that directory, or give the WAL up by deleting the .ready files in %s"
+                            "WAL that is not archived would be lost, and could not be copied to %s (%s): %smake that directory available, or discard the WAL by deleting the .ready files in %s"
                                     .formatted(
                                             Spool.root(data),
                                             Errors.text(e),

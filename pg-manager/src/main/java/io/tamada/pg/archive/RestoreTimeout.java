@@ -128,12 +128,13 @@ final class RestoreTimeout {
         boolean isFirstCopy = lastCopyGivenUp.isEmpty();
         if (need == Need.HAS_FILE && givesUpCopy(file)) {
             return new Step.GiveUp(
-                    "the standby waits for copies of segments that it has", isFirstCopy);
+                    "the standby is waiting for the archive to return segments that it already has",
+                    isFirstCopy);
         }
         boolean wasBypassing = isBypassing(nowNanos);
         if (need != Need.HAS_NOTHING && givesUpForBypass(file, need, nowNanos)) {
             return new Step.GiveUp(
-                    "the archive has not answered for %d ms, and the standby may get further without it"
+                    "the archive has not responded for %d ms, and the standby may be able to continue without it"
                             .formatted(Duration.ofNanos(nowNanos - sinceNanos).toMillis()),
                     !wasBypassing);
         }

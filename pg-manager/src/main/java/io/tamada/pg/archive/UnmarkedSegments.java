@@ -63,7 +63,7 @@ final class UnmarkedSegments {
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "Could not look for WAL segments that lack their mark for archiving: {0}",
+                    "Could not look for WAL segments that have no .ready file: {0}",
                     Errors.text(e));
         }
     }

@@ -132,7 +132,7 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
     /// is no longer empty, or that the source sends as a part of its data directory.
     private Optional<Finding> checkLayout(BackupLayout layout, SourceDataDirectory source) {
         String remedy =
-                "give it another place with tablespace-mapping or waldir in postgresql.basebackup";
+                "choose another location with tablespace-mapping or waldir in postgresql.basebackup";
         for (Path directory : layout.externalDirectories()) {
             String name = data.nameOf(directory);
             if (name != null && isSent(name, source)) {

@@ -150,9 +150,12 @@ final class ConfigReport {
         switch (own.outcome()) {
             case TrialOutcome.Passed _ -> {}
             case TrialOutcome.NotRun(String problem) ->
-                    warnings.add("only single values were checked: " + problem);
+                    warnings.add(
+                            "the values were checked individually, but not in a trial start: "
+                                    + problem);
             case TrialOutcome.Failed(String reason) ->
-                    warnings.add("the present configuration fails a trial start too: " + reason);
+                    warnings.add(
+                            "a trial start also fails with the current configuration: " + reason);
         }
         rejected.addAll(harmfulSettings(cluster, own.accepted()));
         ServerConfig present =

@@ -501,7 +501,8 @@ public final class Configuration implements AutoCloseable {
         if (install(Deadline.after(instance.time(), RELOAD_WAIT), notifyCallback)
                 instanceof OrderResult.Failed(String why)) {
             boolean _ =
-                    rewrites.observed(FILES, "the server does not have its current configuration");
+                    rewrites.observed(
+                            FILES, "the current configuration has not been applied to the server");
             rewrites.failed(FILES, why);
         }
     }

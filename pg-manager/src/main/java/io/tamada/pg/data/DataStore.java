@@ -237,7 +237,7 @@ public final class DataStore {
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "Could not put the certificates and keys of this host back: {0}",
+                    "Could not restore the certificates and keys of this host: {0}",
                     e.toString());
         }
     }
@@ -476,7 +476,7 @@ public final class DataStore {
         boolean covered = state() instanceof DataState.Filling;
         return actions.perform(
                 Action.SET_FILES_ASIDE,
-                "they are in the way of the requested copy, and may be anyone's",
+                "they are in the way of the requested clone, and their origin is unknown",
                 () -> new BlockingFiles(data, intent).moveAside(directories, covered));
     }
 
@@ -565,7 +565,7 @@ public final class DataStore {
     public void setInterruptedDataAside() throws IOException {
         if (state() instanceof DataState.Filling && data.hasData()) {
             setAside(
-                    intents.read(), "an interrupted bootstrap has left it, and it may be complete");
+                    intents.read(), "it was left by an interrupted bootstrap, and may be complete");
         }
     }
 

@@ -85,7 +85,7 @@ final class IntentFile {
         StringWriter text = new StringWriter();
         p.store(
                 text,
-                "Work of Tamada on "
+                "Tamada has unfinished work on "
                         + data.root()
                         + ". Delete this file if you replace that data by hand.");
         write(SideFile.INTENT, text.toString());

@@ -333,6 +333,6 @@ public final class ServerChecks {
                                         .formatted(
                                                 String.join(", ", errors.keySet()),
                                                 errors.values().iterator().next()),
-                                "see the PostgreSQL log; until then the absence of these alarms means nothing"));
+                                "see the PostgreSQL log; until the check works again, these alarms cannot be raised"));
     }
 }

@@ -101,7 +101,7 @@ final class CallbackFailures {
 
     private String remedy(Failure failure) {
         return isOutdated(failure)
-                ? "the server's state has changed since, so check by hand what it left undone, and clear this alarm with: "
+                ? "the state of the server has changed since then, so complete the work of the callback manually, and clear this alarm with: "
                 : "find the cause in the agent's log, remove it, and run the callback again with: ";
     }
 }

@@ -211,7 +211,7 @@ public final class Job {
                 .map(known ->
                         Background.CHECK_FAILED.finding(
                                 known.text(),
-                                "see the agent log; until then the absence of its alarms means nothing"));
+                                "see the agent log; until it works again, its alarms cannot be raised"));
     }
 
     /// Waits until no run is in progress or requested.

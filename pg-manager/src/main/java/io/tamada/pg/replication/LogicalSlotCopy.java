@@ -165,7 +165,7 @@ final class LogicalSlotCopy {
             }
             if (syncedByPostgres && row.text(3).equals("t")) {
                 why =
-                        "sync_replication_slots leaves it to PostgreSQL, which has not synchronized it; see the PostgreSQL log";
+                        "sync_replication_slots is on, but PostgreSQL has not synchronized the slot; see the PostgreSQL log";
                 continue;
             }
             SlotState state = new SlotState(row.bytes(1));

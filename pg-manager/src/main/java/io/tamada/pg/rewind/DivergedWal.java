@@ -304,7 +304,7 @@ final class DivergedWal {
             } catch (IOException | SQLException e) {
                 LOG.log(
                         System.Logger.Level.INFO,
-                        "Could not measure the room that the repair needs: {0}",
+                        "Could not determine how much disk space the repair needs: {0}",
                         Errors.text(e));
                 return 0;
             }

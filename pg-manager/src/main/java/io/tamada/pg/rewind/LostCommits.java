@@ -89,7 +89,7 @@ final class LostCommits implements AutoCloseable {
     /// Notes that the divergence point may be later than the one that was given.
     void noteInexactFork() {
         caveat =
-                "The source may have the first of them: it has removed the WAL that would show that";
+                "The earliest of them may have reached the source; this cannot be checked, because the source has removed that WAL";
     }
 
     /// Returns the number of commits that were found.

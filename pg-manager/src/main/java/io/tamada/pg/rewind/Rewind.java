@@ -459,7 +459,7 @@ final class Rewind {
             return Optional.of(
                     ServerAlarms.REWIND_FAILED.finding(
                             "the data must be rewound, but " + problem,
-                            "if no cause is named, check that postgresql.authentication.rewind can log in to the leader, and this host's free space and limits; the agent retries"));
+                            "if the cause is not clear, check that postgresql.authentication.rewind can log in to the leader, and check the free space and limits of this host; the agent will retry"));
         }
         // Half-rewound data has an alarm of its own, but that does not name the cause.
         return store.state() instanceof DataState.HalfRewound

@@ -172,7 +172,7 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
                     switch (file.trait()) {
                         case LINK ->
                                 source.has(file.name())
-                                        ? "is a symbolic link, and the source has an entry of that name"
+                                        ? "is a symbolic link, and the source has a file or directory of that name"
                                         : null;
                         case FOREIGN ->
                                 Files.isDirectory(file.path()) && !hasSameNames(file)

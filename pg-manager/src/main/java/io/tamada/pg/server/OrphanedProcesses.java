@@ -55,7 +55,7 @@ public final class OrphanedProcesses {
         var _ =
                 actions.perform(
                         Action.KILL_ORPHANED_PROGRAMS,
-                        "they have outlived an earlier agent",
+                        "they were left running by an earlier agent",
                         this::kill);
         return obstacle();
     }

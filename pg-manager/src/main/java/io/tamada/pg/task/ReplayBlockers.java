@@ -98,11 +98,11 @@ final class ReplayBlockers {
                 switch (step) {
                     case Step.Wait() -> List.of();
                     case Step.EndIdentified() ->
-                            terminate(identified, "replay waits for them at " + position);
+                            terminate(identified, "they are blocking WAL replay at " + position);
                     case Step.EndOldest(long count) ->
                             terminate(
                                     sessions(position, IN_TRANSACTION, count),
-                                    "replay waits at %s for an unknown session, and these have the oldest transactions"
+                                    "an unknown session is blocking WAL replay at %s, and these sessions have the oldest transactions"
                                             .formatted(position));
                 };
         if (!ended.isEmpty()) {

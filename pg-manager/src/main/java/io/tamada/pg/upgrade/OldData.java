@@ -69,7 +69,7 @@ record OldData(WorkFile work, DataStore store) {
     /// The one with the work file is renamed last.
     void retire() throws IOException {
         String why =
-                "the upgrade ends, but the old version may have commits that no other data has";
+                "the upgrade has ended, but the old version may have the only copy of some commits";
         String id = work.id();
         while (UpgradeFileOperations.exists(SideFile.RETIRED.of(work.data().path(), id))) {
             id += "_";

@@ -62,7 +62,7 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findi
                             "tablespace "
                                     + volume.path()
                                     + " is a mount point, or its parent is not writable",
-                            "before this member can be cloned, as after a rollback, you must empty it");
+                            "you must empty it before this member can be cloned, for example after a rollback");
                 }
             }
         }
@@ -175,7 +175,7 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findi
                 findings.add(
                         (cloned ? MemberCheck.BLOCKED : MemberCheck.RISK)
                                 .finding(
-                                        "a clone of this member, as after a rollback, needs %d MB on %s beside the kept data%s, but only %d MB are free"
+                                        "a clone of this member, for example after a rollback, needs %d MB on %s beside the kept data%s, but only %d MB are free"
                                                 .formatted(
                                                         volume.getValue() / MEGABYTE,
                                                         volume.getKey(),

@@ -145,7 +145,7 @@ final class Swap {
             discardNew();
         }
         if (work.keepsNew() && work.isLinked()) {
-            new OldData(work, store).delete("the new version has run on its table files");
+            new OldData(work, store).delete("the new version has already used its table files");
         } else {
             restoreOld();
         }

@@ -207,7 +207,7 @@ final class UpgradeCheck {
                                     + programs.binDir()
                                     + " has version "
                                     + to,
-                    "name the programs of a later major version");
+                    "specify the binaries of a later major version");
         } else if (from < OLDEST_SOURCE || to < OLDEST_TARGET || to > PostgresVersions.NEWEST) {
             problem(
                     "upgrades are supported from version %d or later to versions %d to %d"
@@ -248,7 +248,7 @@ final class UpgradeCheck {
                             problem(
                                     "logical slot "
                                             + slot
-                                            + " has no consumer, and pg_upgrade needs it consumed to the end",
+                                            + " has no consumer, but pg_upgrade requires that all its changes have been consumed",
                                     "start the consumer; only if it is gone for good, drop the slot"));
         }
         Queries.column(

@@ -148,7 +148,7 @@ class CallbackFailuresTest {
         call("on_start", MemberRole.PRIMARY, FAILS);
         awaitAlarms("postgresql.callbacks.on_start exited with code 3");
         callbacks.call(settings(), Event.ON_ROLE_CHANGE, MemberRole.REPLICA);
-        assertThat(callbacks.problems(settings()).getFirst().remedy()).contains("by hand");
+        assertThat(callbacks.problems(settings()).getFirst().remedy()).contains("manually");
         // A command that cannot be started would raise the alarm at once.
         commands.put("on_start", folder.resolve("none").toString());
 

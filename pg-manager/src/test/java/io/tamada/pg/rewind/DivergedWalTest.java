@@ -255,7 +255,7 @@ class DivergedWalTest {
 
         assertThat(assertRowIsSaved(".lost").resolve("transactions.txt"))
                 .content()
-                .contains("The source may have the first of them");
+                .contains("The earliest of them may have reached the source");
     }
 
     @ParameterizedTest

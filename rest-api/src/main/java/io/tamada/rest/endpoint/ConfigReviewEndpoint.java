@@ -129,7 +129,8 @@ record ConfigReviewEndpoint(HostProgram program) {
                         .map(previous -> unlessIncomplete(previous, body))
                         .orElseGet(() ->
                                 Response.text(
-                                        404, "This member does not remember that configuration"));
+                                        404,
+                                        "That configuration is not in the history of this member"));
             }
         };
     }

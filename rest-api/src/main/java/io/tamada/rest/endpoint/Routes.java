@@ -271,7 +271,7 @@ public final class Routes implements AutoCloseable {
                                 400, "The body is not a JSON object or contains an invalid value.")
                         .responses(
                                 409,
-                                "Concurrent changes of the configuration have come first too many times.")
+                                "The request conflicted with concurrent changes of the configuration too many times.")
                         .responses(502, "The DCS rejected the write.")
                         .responses(503, DCS_UNREACHABLE),
                 config::patch);
@@ -401,7 +401,7 @@ public final class Routes implements AutoCloseable {
     private void upgrade(UpgradeEndpoint upgrade) {
         read(
                 "/upgrade",
-                OpenApiOperation.of("Returns what a major upgrade has left on this member.")
+                OpenApiOperation.of("Returns the state of a major upgrade on this member.")
                         .responses(
                                 200,
                                 "`way_back` and `way_forward` say whether it can take over with the old or the new version, and `old_data` and `new_data` how far that data has come. `bin_dir` is present while its configuration names other programs than it uses.")
@@ -515,7 +515,8 @@ public final class Routes implements AutoCloseable {
         change(
                 "POST",
                 "/members/{name}/undrain",
-                TagsEndpoint.operation("Takes the named member back once it streams again."),
+                TagsEndpoint.operation(
+                        "Returns the named member to service once it is streaming again."),
                 tags::undrain);
     }
 

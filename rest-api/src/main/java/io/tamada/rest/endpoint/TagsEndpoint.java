@@ -28,7 +28,9 @@ record TagsEndpoint(
 
     static OpenApiOperation operation(String summary) {
         return OpenApiOperation.of(summary)
-                .responses(200, "The change is in effect, or the member is down and will find it.")
+                .responses(
+                        200,
+                        "The change is in effect, or the member is down and will apply it when it starts.")
                 .responses(400, "A tag or its value is invalid.")
                 .responses(404, "The member does not exist.")
                 .responses(

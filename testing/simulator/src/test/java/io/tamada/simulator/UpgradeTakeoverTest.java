@@ -50,7 +50,7 @@ class UpgradeTakeoverTest {
         operator.write(operator.record().revertingTo(HELD, ""));
         cluster.passTtls(5);
         assertThat(cluster.primary()).isEqualTo("a");
-        assertThat(cluster.alarm("b")).contains("unfenced");
+        assertThat(cluster.alarm("b")).contains("not fenced");
         assertThat(cluster.broken()).isEmpty();
         // A false confirmation shows that the invariant can fail.
         operator.followAdvice();

@@ -80,7 +80,7 @@ class AlarmTest {
 
             Eventually.await("an alarm", () -> standby.status().alarm() != null);
             assertThat(standby.status().alarm())
-                    .startsWith("the data could not be copied anew")
+                    .startsWith("reinitialization failed")
                     .contains(REFUSAL);
             assertThat(standby.status().postgres()).isInstanceOf(LocalPostgres.Standby.class);
         }

@@ -122,7 +122,7 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
         if (access.dcs().limit().hasPassed()) {
             throw new InvalidRequest(
                     Reason.TIMED_OUT,
-                    "Nothing was changed, because the members did not try the configuration in time");
+                    "Nothing was changed, because the members did not finish checking the configuration in time");
         }
         Plan.Refused refusal = plan.refusal();
         if (refusal != null) {

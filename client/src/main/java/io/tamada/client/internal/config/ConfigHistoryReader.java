@@ -112,7 +112,7 @@ public record ConfigHistoryReader(ClusterAccess access) {
                             ? Reason.INVALID_REQUEST
                             : Refusal.of(reply, "").reason(),
                     reply.statusOrZero() == 404
-                            ? "Cannot undo %d of the changes: the members remember %d"
+                            ? "Cannot undo %d of the changes: the history has only %d"
                                     .formatted(steps, best.revisions().size() - 1)
                             : "Could not get the earlier configuration from %s: %s"
                                     .formatted(best.member().name(), reply.details()));

@@ -151,7 +151,7 @@ public final class MajorUpgrade {
                     Results.failed(
                             Reason.CONFLICT,
                             changed,
-                            "The DCS refused the record of the upgrade: " + reason);
+                            "The DCS refused to store the state of the upgrade: " + reason);
             case WriteResult.Unknown(String problem) -> unknown(problem);
         };
     }
@@ -378,7 +378,7 @@ public final class MajorUpgrade {
             }
         }
         return Results.refused(
-                Reason.DCS_REJECTED, "The DCS keeps refusing the record of the upgrade");
+                Reason.DCS_REJECTED, "The DCS keeps refusing to store the state of the upgrade");
     }
 
     /// Returns what an upgrade has left for the operator to do, for `doctor`.
@@ -402,7 +402,7 @@ public final class MajorUpgrade {
                 found.add(
                         Verdict.warning(
                                 member.name().value(),
-                                "since a major upgrade it uses other programs than its configuration names",
+                                "after a major upgrade, it uses different PostgreSQL binaries from those in its configuration",
                                 "set postgresql.bin_dir to " + binDir + ", and reload"));
             }
         }

@@ -84,7 +84,7 @@ final class UpgradePlanner {
         } else if (earlier != null && !earlier.phase().isFinal()) {
             problem(
                     CLUSTER,
-                    "another upgrade has not ended",
+                    "another upgrade is still in progress",
                     "see --status, and use --finish or --rollback");
         } else if (leader == null || !leader.isRunning() || view.systemId() == null) {
             problem(CLUSTER, "there is no running primary", "see tamadactl why");
@@ -111,7 +111,7 @@ final class UpgradePlanner {
                 warning(
                         name,
                         "it is absent, and is cloned when it returns",
-                        "start it first to let it keep its table files"));
+                        "start it before the upgrade to avoid the clone"));
         return askable;
     }
 
@@ -171,7 +171,7 @@ final class UpgradePlanner {
         } else {
             warning(
                     CLUSTER,
-                    "there is no way back once the new primary has started",
+                    "the upgrade cannot be rolled back once the new primary has started",
                     "take a backup first");
         }
         locks().ifPresent(locks ->
@@ -190,7 +190,7 @@ final class UpgradePlanner {
                                         && !standby.tags().noSync())) {
             problem(
                     CLUSTER,
-                    "in strict synchronous mode no commit would return, because no synchronous standby gets the new version at once",
+                    "in strict synchronous mode all commits would block, because no synchronous standby is upgraded together with the primary",
                     "add a standby, or use --no-hold");
         }
         MemberCheck.SyncNeed sync = ownSyncNeed(ofLeader);
@@ -260,7 +260,7 @@ final class UpgradePlanner {
                     (wanted == null
                                     ? "there is no standby that streams without delay"
                                     : wanted + " is not a standby that streams without delay")
-                            + ", so there would be no way back",
+                            + ", so the upgrade could not be rolled back",
                     "hold another standby, or use --no-hold");
             return;
         }
@@ -268,8 +268,8 @@ final class UpgradePlanner {
         if (standbys.size() == 1) {
             warning(
                     CLUSTER,
-                    "the only standby is the way back, so there is no failover until --finish",
-                    "use --no-hold to have failover instead of the way back");
+                    "the only standby is held on the old version for a rollback, so there is no failover until --finish",
+                    "use --no-hold if failover matters more than a rollback");
         } else if (!held.tags().noFailover()
                 && standbys.stream()
                         .allMatch(standby ->
@@ -282,14 +282,14 @@ final class UpgradePlanner {
             warning(
                     CLUSTER,
                     held.name()
-                            + " is the way back and the other standbys are tagged nofailover or nosync, so there is no failover until --finish",
+                            + " is held for a rollback and the other standbys are tagged nofailover or nosync, so there is no failover until --finish",
                     "use --hold to hold one of those, or --no-hold");
         }
         if (held.tags().noFailover()) {
             warning(
                     held.name(),
                     "a rollback promotes it, although it is tagged nofailover",
-                    "hold another standby if it must never lead");
+                    "hold another standby if it must never be the leader");
         }
     }
 

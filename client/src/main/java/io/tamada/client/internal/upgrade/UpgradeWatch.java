@@ -79,7 +79,7 @@ final class UpgradeWatch {
                     Results.unknown(
                             Reason.INVALID_STATE,
                             Changed.MAYBE,
-                            "The record of the upgrade has been replaced or deleted");
+                            "The state of the upgrade in the DCS has been replaced or deleted");
             return true;
         }
         show(record);
@@ -169,8 +169,8 @@ final class UpgradeWatch {
             case WAITING -> "";
             case PARKED -> "stopped at the shutdown checkpoint";
             case BEHIND -> "stopped before the shutdown checkpoint";
-            case LINKED -> "has the new version, with its own table files";
-            case CLONED -> "gets the new version by a clone";
+            case LINKED -> "is upgraded, without copying its table files";
+            case CLONED -> "is cloned from the upgraded primary";
             case STOPPED -> "stopped";
             case DONE -> "done";
         };

@@ -61,7 +61,9 @@ class StalePositionTest {
             primary.query("INSERT INTO t VALUES (1)");
             primary.killHost();
             Eventually.await(
-                    "the race", Cluster.TIMEOUT, () -> behind.log().contains("required voters"));
+                    "the race",
+                    Cluster.TIMEOUT,
+                    () -> behind.log().contains("required quorum standbys"));
         } finally {
             Freezer.thaw(agent);
         }

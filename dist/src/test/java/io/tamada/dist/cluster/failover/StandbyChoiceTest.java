@@ -89,7 +89,7 @@ class StandbyChoiceTest {
             Thread.ofVirtual().start(commit);
             Eventually.await(
                     "the agent has changed the names",
-                    () -> primary.log().contains("standbys [pg3] to confirm"));
+                    () -> primary.log().contains("standbys [pg3] to become synchronous"));
             String end = primary.query("SELECT pg_current_wal_insert_lsn()");
             String reported =
                     "SELECT max(replay_lsn) >= '%s' FROM pg_stat_replication".formatted(end);

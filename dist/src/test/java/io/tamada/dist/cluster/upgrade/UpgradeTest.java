@@ -284,7 +284,7 @@ class UpgradeTest {
         fixture.upgrade(17, "--no-hold");
         awaitVersion(17, rows, cluster.members());
         assertThat(cluster.control("", "upgrade", "--rollback", "--force").err())
-                .contains("no way back");
+                .contains("cannot be rolled back");
     }
 
     @Test

@@ -187,7 +187,7 @@ public record Eligibility(
             case LAG -> lag > lagMax ? "is " + lag + " bytes behind the leader" + limit : null;
             case OTHER_PROMOTION ->
                     lineage.conflictsWith(a.lineage())
-                            ? "has the same timeline number from another promotion"
+                            ? "has the same timeline number as the cluster, but from a different promotion"
                             : null;
             // `check_timeline` also excludes servers whose timeline is unknown.
             case OLD_TIMELINE ->

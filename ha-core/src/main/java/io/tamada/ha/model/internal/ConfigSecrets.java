@@ -146,7 +146,7 @@ public final class ConfigSecrets {
     public static String missingSecretsMessage(Collection<SecretLocation> missing) {
         Set<String> settings = new TreeSet<>();
         missing.forEach(location -> settings.add(location.setting()));
-        return "The history keeps no secrets, and those in %s have changed since; run tamadactl edit-config --undo without --force, which asks for them, or set the earlier values yourself"
+        return "The secrets in %s have changed, and the history does not store their earlier values; run tamadactl edit-config --undo without --force, which asks for them, or set the earlier values yourself"
                 .formatted(String.join(", ", settings));
     }
 

@@ -88,7 +88,7 @@ public interface DecisionInput {
     default @Nullable PeerAnswer answerOf(MemberName peer) {
         PeerAnswer answer = seen().evidence().peers().get(peer);
         return answer == null && memory().cluster().timedOutBeforeLeaseExpiry(seen(), peer)
-                ? new PeerAnswer.Silent("no response just before its lease expired")
+                ? new PeerAnswer.Silent("it did not respond just before its lease expired")
                 : answer;
     }
 

@@ -122,7 +122,7 @@ public final class WaitAlarms {
         if (rule == Rule.NOT_IN_FAILSAFE) {
             return AlarmCode.NO_LEADER.finding(
                     "the cluster has no leader (" + step.says() + ")",
-                    "start the members of that list (%s); only if none of them can be running as a primary, admit this one with: tamadactl edit-config -s failsafe_mode=false"
+                    "start the members of that list (%s); only if none of them can be running as a primary, allow this member to be promoted with: tamadactl edit-config -s failsafe_mode=false"
                             .formatted(
                                     Candidates.failsafePeers(seen.viewOrEmpty(), seen.me().name())
                                             .stream()
@@ -183,7 +183,7 @@ public final class WaitAlarms {
                             || seen.isTaskRunning(PostgresTask.Reinitialize.class);
             String otherwise =
                     copies
-                            ? "; only if that cannot go on, start over with: tamadactl reinit CLUSTER %s --force"
+                            ? "; only if it cannot continue, start over with: tamadactl reinit CLUSTER %s --force"
                                     .formatted(Values.shellWord(seen.me().name().value()))
                             : "";
             return AlarmCode.NO_PROGRESS.finding(

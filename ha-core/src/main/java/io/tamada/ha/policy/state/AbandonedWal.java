@@ -37,7 +37,7 @@ public record AbandonedWal(MemberName holder, Lsn from, Lsn to, long atNanos) {
                         "the failover gave up " + wal.text(),
                         "to keep the commits in it, copy the data of "
                                 + wal.holder
-                                + " before it is rewound; afterwards, that member has only their WAL")
+                                + " before it is rewound; after the rewind, only their saved WAL remains")
                 : null;
     }
 

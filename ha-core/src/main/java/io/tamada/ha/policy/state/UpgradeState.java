@@ -160,7 +160,7 @@ public record UpgradeState(
             case HELD, HELD_WITHOUT_WAL ->
                     List.of(
                             UpgradeRecord.UNFINISHED.finding(
-                                    "this standby is stopped and keeps the old version, as the way back from a major upgrade",
+                                    "this standby is stopped and keeps the old version, so that the major upgrade can be rolled back",
                                     "run tamadactl upgrade --finish, or --rollback"));
         };
     }

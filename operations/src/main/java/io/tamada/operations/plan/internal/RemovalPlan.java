@@ -268,7 +268,7 @@ public record RemovalPlan(
         if (mayVote && left <= voters.size() / 2) {
             return new Refuse(
                     ErrorCode.MEMBER_NEEDED,
-                    "Do not stop %s: with one voter less, the embedded DCS would have %d of %d, which is no majority; start or add a voter first"
+                    "Do not stop %s: with one voter less, the embedded DCS would have %d of %d, which is not a majority; start or add a voter first"
                             .formatted(name, left, voters.size()));
         }
         return new Refuse(ErrorCode.MEMBER_RUNNING, advice);
@@ -277,7 +277,7 @@ public record RemovalPlan(
     private Refuse neededForCommits() {
         return new Refuse(
                 ErrorCode.MEMBER_NEEDED,
-                "No commit is acknowledged without %s, the last standby that can be synchronous; add a standby, or turn off synchronous_mode_strict"
+                "Commits would block without %s, the last standby that can be synchronous; add a standby, or turn off synchronous_mode_strict"
                         .formatted(name));
     }
 

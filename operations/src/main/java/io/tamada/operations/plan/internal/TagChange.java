@@ -79,7 +79,7 @@ public final class TagChange {
                 boolean stored = written || (facts != null && request.isStored(facts));
                 return result(
                         stored ? ErrorCode.RESULT_UNKNOWN : ErrorCode.NOT_READY,
-                        "The time ran out while waiting until %s. The tags %s; repeat the command to continue"
+                        "Timed out waiting until %s. The tags %s; repeat the command to continue"
                                 .formatted(awaited, stored ? "are stored" : "were not changed"));
             }
         }
@@ -146,7 +146,7 @@ public final class TagChange {
                     return result(ErrorCode.DCS_REJECTED, "The DCS rejected the tags: " + reason);
                 }
                 refusedAt = config.revision();
-                awaited = "no other change of the configuration comes first";
+                awaited = "the concurrent changes of the configuration have ended";
             }
         }
         return null;

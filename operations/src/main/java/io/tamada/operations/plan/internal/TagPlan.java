@@ -262,7 +262,7 @@ public final class TagPlan {
             add(
                     Severity.CRITICAL,
                     "dcs_majority_lost",
-                    without + "That is no majority, so do not stop it.");
+                    without + "That is not a majority, so do not stop it.");
         } else if (spare == 0) {
             add(
                     Severity.WARNING,

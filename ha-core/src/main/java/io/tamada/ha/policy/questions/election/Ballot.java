@@ -221,7 +221,7 @@ public final class Ballot {
         if (!best.isCandidate()) {
             return new Blocked(
                     Veto.NOT_READY,
-                    "%s goes first for a limited time, although it %s"
+                    "waiting a limited time for %s, which is the better candidate but %s"
                             .formatted(best.name(), best.objections().getFirst().sentence()));
         }
         return all.stream()

@@ -28,7 +28,7 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
     /// Returns the message that explains how many votes a candidate lacks.
     String describeMissingVotes(Contender candidate) {
         int own = sync().includes(candidate.name()) ? 1 : 0;
-        return "only %d of %d required voters confirm"
+        return "only %d of %d required quorum standbys confirm that they are not ahead"
                 .formatted(votes(candidate) - own, sync().quorum() + 1 - own);
     }
 

@@ -52,7 +52,7 @@ public final class LocalProblems {
     /// Returns the problem of a failed reinitialization that left the old data in place.
     public static Finding ofFailedCopy(Observation seen, String problem) {
         return AlarmCode.REINIT_FAILED.finding(
-                "the data could not be copied anew (" + problem + ")",
+                "reinitialization failed (" + problem + ")",
                 "fix the cause, then run: " + ReinitAdvice.command(seen));
     }
 
@@ -233,7 +233,7 @@ public final class LocalProblems {
         return view != null && view.isLeaderless()
                 ? AlarmCode.DATA_DIVERGED.finding(
                         "the data has diverged: " + UNAUTHORIZED,
-                        "start another member, or discard the commits that only the others have with: tamadactl failover CLUSTER --candidate "
+                        "start another member; or, to promote this one and lose the commits that it lacks, run: tamadactl failover CLUSTER --candidate "
                                 + Values.shellWord(seen.me().name().value()))
                 : diverged(seen, ": " + UNAUTHORIZED);
     }

@@ -90,7 +90,7 @@ public final class ForeignSlots {
                 : AlarmCode.STALE_FAILOVER_SLOT.finding(
                         "the failover slots %s date from when this server was a primary; they retain WAL, and stop the synchronization of slots"
                                 .formatted(names),
-                        "drop them on this standby with pg_drop_replication_slot(), or take them out of ignore_slots so that the agent does");
+                        "drop them on this standby with pg_drop_replication_slot(), or remove them from ignore_slots so that the agent drops them");
     }
 
     /// Returns the leader's alarm for the slots that a failover would lose; null if there are none.
@@ -111,6 +111,6 @@ public final class ForeignSlots {
                 ? null
                 : AlarmCode.SLOT_NOT_PERMANENT.finding(
                         "a failover or switchover would lose the replication slots " + names,
-                        "declare them under slots with tamadactl edit-config, or under ignore_slots to accept that; drop those without a consumer");
+                        "to keep them, add them to slots with tamadactl edit-config; to accept the loss, add them to ignore_slots; drop any that have no consumer");
     }
 }

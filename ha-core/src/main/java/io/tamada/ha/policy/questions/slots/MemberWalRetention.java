@@ -111,6 +111,6 @@ public final class MemberWalRetention {
                 ? null
                 : AlarmCode.MEMBER_SLOT_DROPPED.finding(
                         "WAL is no longer retained for the absent members " + dropped,
-                        "when such a member returns, it needs the WAL archive or: tamadactl reinit CLUSTER MEMBER");
+                        "when such a member returns, it must catch up from the WAL archive, or be cloned with: tamadactl reinit CLUSTER MEMBER");
     }
 }

@@ -55,7 +55,11 @@ public final class PriorityPlanner {
         }
         return confirmed.equals(picked)
                 ? new SyncStep.Settled()
-                : new SyncStep.Await("standbys " + picked + " to confirm, so far " + confirmed);
+                : new SyncStep.Await(
+                        "standbys "
+                                + picked
+                                + " to become synchronous; confirmed so far: "
+                                + confirmed);
     }
 
     private static boolean isAlready(SyncNames running, String names) {

@@ -75,7 +75,8 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         Lsn lost = ClusterRecordCheck.lostFromDisk(d);
         if (lost != null) {
             return giveUp(
-                    Rule.SUPERSEDED, "the data has lost WAL that it had written, up to " + lost);
+                    Rule.SUPERSEDED,
+                    "the data directory lacks WAL that this member had written, up to " + lost);
         }
         List<MemberName> slow =
                 LivePeers.unanswered(d, view, peers)
@@ -127,7 +128,8 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
             if (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
                     && !a.hasDiverged()
                     && a.lineage().conflictsWith(d.seen.data().lineage())) {
-                return peer.name() + " has the same timeline number from another promotion";
+                return peer.name()
+                        + " has the same timeline number as the cluster, but from a different promotion";
             }
             if (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
                     && !a.inRecovery()

@@ -288,11 +288,12 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         }
         d.memory.start = d.memory.start.withCrashRecoverySkipped(true);
         if (compares && leaderHasAllWal()) {
-            return d.skipBecause("no single-user recovery: the leader has all local WAL");
+            return d.skipBecause(
+                    "skipping crash recovery in single-user mode: the leader has all the local WAL");
         }
         Lsn lost = view.isLeaderless() ? ClusterRecordCheck.lostFromDisk(d) : null;
         if (lost != null) {
-            d.warn("the data has lost WAL that it had written, up to " + lost);
+            d.warn("the data directory lacks WAL that this member had written, up to " + lost);
             return null;
         }
         return d.begin(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());

@@ -79,7 +79,8 @@ public final class RewindRules {
             return waitForLeader(d);
         }
         if (Timelines.conflictsWithLeader(d.seen)) {
-            String reason = "the same timeline number comes from different promotions";
+            String reason =
+                    "this member and the leader have the same timeline number, but from different promotions";
             d.memory.rewind = new RewindState.Needed(reason, false);
             return null;
         }
@@ -159,7 +160,8 @@ public final class RewindRules {
         if (LocalProblems.canRewind(d.seen)) {
             if (mustWaitForStandbyLeader(d, view)) {
                 return d.skipBecause(
-                        "not rewinding before the leader follows the source: " + reason);
+                        "not rewinding until the standby leader follows the source cluster: "
+                                + reason);
             }
             PostgresTask rewind = new PostgresTask.Rewind(source);
             Decision pause = pauseAfterFailure(d, Rule.REWIND_FAILED, rewind);

@@ -115,9 +115,11 @@ public record SyncRules(DecisionContext d, ClusterView view) {
             case SyncStep.SetNames(String names) ->
                     d.failure(Rule.SYNC_NAMES) == null ? setNames(Rule.SYNC_NAMES, names) : null;
             case SyncStep.TooFewStandbys() -> {
+                // Log parsers match Patroni's sentence, so it follows the explanation unchanged.
                 d.warn(
-                        "No active replication connections from Patroni members and synchronous_mode_strict is"
-                                + " requested; commits will wait");
+                        "commits will wait, because strict mode requires a synchronous standby and none is streaming"
+                                + " (Patroni's wording: No active replication connections from Patroni members"
+                                + " and synchronous_mode_strict is requested)");
                 yield null;
             }
             case SyncStep.Await(String what) ->

@@ -115,7 +115,9 @@ record TakeoverRules(DecisionContext d, UpgradeActions act, UpgradeRecord record
                 "the servers of "
                         + unknown
                         + " to stop"
-                        + (record.unfenced() ? ", which a pause has left unfenced" : ""));
+                        + (record.unfenced()
+                                ? ", which are not fenced because the cluster was paused"
+                                : ""));
     }
 
     /// Returns null once the lease, the keys and the archive are ready, and no task runs.
