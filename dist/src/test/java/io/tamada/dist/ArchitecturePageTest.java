@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The architecture page has the lists of the code. After a change, rewrite them with
-/// `-Dscenarios.rewrite`.
+/// The tables of actions and files in `docs/internals/pg-manager.md` match the code. After a
+/// change, regenerate them with `-Dscenarios.rewrite`.
 class ArchitecturePageTest {
 
-    private static final Path PAGE = SourceTree.TOP.resolve("docs/internals/architecture.md");
+    private static final Path PAGE = SourceTree.TOP.resolve("docs/internals/pg-manager.md");
 
     @Test
     void the_page_lists_every_action() throws IOException {
@@ -53,7 +53,7 @@ class ArchitecturePageTest {
                         .map(row -> "| `%s` | %s |\n".formatted(row.getKey(), row.getValue())));
     }
 
-    /// The journal has both.
+    /// The journal shows actions and rules by their IDs, so these must differ.
     @Test
     void no_action_has_the_id_of_a_rule() {
         assertThat(Stream.of(Action.values()).map(Action::id))

@@ -3,8 +3,8 @@ package io.tamada.pg.action;
 import java.util.Locale;
 
 /// Every destructive action of the agent: whatever drops, kills, deletes or reverts something. Only
-/// fencing is not listed, because it must not wait for anything. The architecture page shows this
-/// list.
+/// fencing is not listed, because it must not wait for anything. The list is shown in
+/// `docs/internals/pg-manager.md`.
 public enum Action {
     // Processes that have lost their parent.
     KILL_ORPHANED_PROGRAMS(

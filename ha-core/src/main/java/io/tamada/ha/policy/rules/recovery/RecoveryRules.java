@@ -70,7 +70,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         if (down != null
                 && (down.why() == SteppingDown.Why.SWITCHOVER
                         || down.why() == SteppingDown.Why.FAILOVER)) {
-            // Complete the request. The agent stopped the server for it, not an operator.
+            // Complete the switchover or failover: it was the agent that stopped the server, and
+            // not an operator.
             return d.first(() -> steppingDown(down), this::following);
         }
         d.memory.steppingDown = null;
@@ -228,8 +229,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         }
         Upstream wanted = Upstreams.wanted(d, view, leader);
         // pg_rewind writes no backup_label if it found nothing to do. That does not disprove the
-        // divergence that the
-        // comparison found.
+        // divergence that the comparison found.
         boolean unchanged =
                 d.memory.rewind instanceof RewindState.Rewound
                         && !stopped.backupLabel()
@@ -238,8 +238,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             return d.startStandby(Rule.START_STANDBY, wanted, false, Upstreams.name(wanted));
         }
         // The server starts without an upstream, and the data is compared again when the task ends.
-        // The timeout for a
-        // backup is short, because it may need a stream to finish its start.
+        // The timeout for a backup is short, because it may need a stream to finish its start.
         Duration timeout = stopped.backupLabel() ? RETRY : d.startTimeout();
         return d.begin(
                 Rule.START_STANDBY,
