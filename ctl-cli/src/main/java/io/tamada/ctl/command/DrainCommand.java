@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         description = {
             "Takes a member out of elections, synchronous replication and read balancing, before work on its host.",
-            "Switches over first if the member leads, and returns when all this is in effect. Refuses if commits would block."
+            "Switches over first if the member is the leader, and waits until it is drained. Refuses if commits would block."
         },
         footer = {"  tamadactl drain batman pg1"})
 final class DrainCommand extends TagsCommand {

@@ -77,7 +77,7 @@ final class EditConfigCommand extends GroupCommand {
     @Option(
             names = "--check",
             description =
-                    "Have every member try the change, or the present configuration if no change is given, and change nothing. Exits with 1 if there is a problem.")
+                    "Check the change on every member without applying it. With no change, check the current configuration. Exits with 1 if there is a problem.")
     private boolean check;
 
     @Option(
@@ -98,7 +98,7 @@ final class EditConfigCommand extends GroupCommand {
     @Option(
             names = "--force",
             description =
-                    "Do not ask for confirmation, and do not have the members try the change first.")
+                    "Do not ask for confirmation, and do not check the change on the members first.")
     private boolean force;
 
     private ConfigDocument original = ConfigDocument.EMPTY;

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         name = "remove-member",
         description = {
             "Removes a stopped member, with its replication slots and its voter in the embedded DCS.",
-            "Waits until the member is known to be down and no commit depends on it, and can be repeated. The member may need a new clone if it returns."
+            "Waits until the member is known to be down and no commit depends on it. The command can be repeated. The member may need a new clone if it returns."
         },
         footer = {"  tamadactl remove-member batman pg2"})
 final class RemoveMemberCommand extends CtlCommand {
@@ -24,7 +24,7 @@ final class RemoveMemberCommand extends CtlCommand {
             arity = "1..2",
             hideParamSyntax = true,
             description =
-                    "The member as list shows it, in or below the table. The cluster defaults to the configured scope.")
+                    "The name of the member, as 'tamadactl list' shows it. The cluster defaults to the configured scope.")
     private List<String> names = List.of();
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")

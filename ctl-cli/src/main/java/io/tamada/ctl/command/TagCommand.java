@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         name = "tag",
         description = {
             "Sets or removes tags of a member in the dynamic configuration, where they override those in its file.",
-            "The member may be down. Otherwise the command returns when the member has applied them."
+            "If the member is running, the command waits until it has applied the tags."
         },
         footer = {
             "  tamadactl tag batman pg1 noloadbalance=true",

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "undrain",
         description = {
-            "Takes a drained member back once it streams again.",
+            "Returns a drained member to service once it is streaming again.",
             "The member keeps its other tags. If it does not come back in time, it stays drained."
         },
         footer = {"  tamadactl undrain batman pg1"})

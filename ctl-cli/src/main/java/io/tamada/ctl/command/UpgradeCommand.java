@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade",
         description = {
-            "Upgrades PostgreSQL to another major version, with a way back.",
-            "The agents carry it out, and go on if this command ends.",
+            "Upgrades PostgreSQL to another major version, and can roll it back.",
+            "The agents perform the upgrade, and continue if this command exits.",
             "Exits with 0 on success, 1 if it is refused or rolled back, and 4 if the result is not known yet."
         },
         footer = {
@@ -42,17 +42,19 @@ final class UpgradeCommand extends ClusterCommand {
             description = "Directory of the new PostgreSQL programs on every host.")
     private @Nullable String binDir;
 
-    @Option(names = "--check", description = "Only report every obstacle and the plan.")
+    @Option(names = "--check", description = "Show the problems and the plan, and change nothing.")
     private boolean check;
 
     @Option(
             names = "--hold",
             paramLabel = "MEMBER",
             description =
-                    "Standby that keeps the old version as the way back. Default: chosen for you.")
+                    "Standby that keeps the old version for a rollback. Default: chosen for you.")
     private @Nullable String held;
 
-    @Option(names = "--no-hold", description = "Upgrade all standbys at once, without a way back.")
+    @Option(
+            names = "--no-hold",
+            description = "Upgrade all standbys at once. No rollback is possible.")
     private boolean noHold;
 
     @Option(names = "--status", description = "Show the current or last upgrade.")
@@ -75,7 +77,8 @@ final class UpgradeCommand extends ClusterCommand {
 
     @Option(
             names = "--ignore-schema-errors",
-            description = "With --force: upgrade although the schema has failed its trial.")
+            description =
+                    "With --force: upgrade even if the schema did not load into the new version.")
     private boolean ignoreSchemaErrors;
 
     @Option(names = "--force", description = "Do not ask for confirmation.")
@@ -170,7 +173,7 @@ final class UpgradeCommand extends ClusterCommand {
         if (force && upgrade.plan().hasSchemaErrors() && !ignoreSchemaErrors) {
             console()
                     .line(
-                            "The schema has failed its trial; nothing was changed. Add --ignore-schema-errors to stop the primary and try anyway");
+                            "The schema could not be loaded into the new version; nothing was changed. Add --ignore-schema-errors to stop the primary and try anyway");
             return Outcome.REFUSED;
         }
 
@@ -188,7 +191,7 @@ final class UpgradeCommand extends ClusterCommand {
         return switch (method) {
             case LEADER -> "runs pg_upgrade --link and stays the leader";
             case LINK -> "keeps its table files and copies the system catalogs";
-            case HOLD -> "stops and keeps the old version until --finish, as the way back";
+            case HOLD -> "stops and keeps the old version until --finish, to allow a rollback";
             case CLONE -> "is cloned";
         };
     }

@@ -267,7 +267,7 @@ final class PeerRehearsal {
         if (!failed && trial.published().hasFailed()) {
             LOG.log(
                     System.Logger.Level.INFO,
-                    "Rehearsal of {0} with {1} failed: {2}",
+                    "The check of {0} with {1} failed: {2}",
                     route.code(),
                     peer.name(),
                     outcome.error());

@@ -323,7 +323,7 @@ public record FailoverOutlook(
                             to ->
                                     reached.test(to)
                                             ? facts.report(to).answer()
-                                            : new PeerAnswer.Silent("its requests fail"));
+                                            : new PeerAnswer.Silent("requests to it fail"));
             return !own.canBeConfirmed(from)
                     || !hasFailsafeVotes(
                             facts, reached.and(to -> !routes.fails(from, to, Route.FAILSAFE)));

@@ -324,7 +324,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
             }
         }
         if (facts.servingLeader() == null) {
-            return new Claim(id, null, "no leader serves");
+            return new Claim(id, null, "no leader is running");
         }
         List<String> unchecked =
                 facts.view().members().keySet().stream()

@@ -101,7 +101,7 @@ final class MembersCheck implements ClusterCheck {
     private static Finding drained(ClusterFacts cluster, String member, boolean away) {
         return (away ? HealthReasons.AWAY : HealthReasons.DRAINED)
                 .finding(
-                        away ? "is drained and away" : "is drained",
+                        away ? "is drained and not running" : "is drained",
                         "when the work on its host is done, run "
                                 + cluster.command("undrain", member))
                 .about(member);

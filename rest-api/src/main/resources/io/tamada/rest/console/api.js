@@ -8,7 +8,7 @@ const ADVICE = {
   no_candidate: "The chosen member cannot become the leader now",
   nothing_to_do: "There was nothing to do",
   already_scheduled: "Cancel the scheduled restart first",
-  access_denied: "This member does not admit this browser",
+  access_denied: "This member does not allow requests from this browser",
   busy: "The member is busy; try again later",
 };
 

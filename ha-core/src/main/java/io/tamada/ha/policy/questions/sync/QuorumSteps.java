@@ -87,7 +87,7 @@ public record QuorumSteps(
     }
 
     private SyncStep await() {
-        return new SyncStep.Await("standbys " + candidates.active() + " to confirm");
+        return new SyncStep.Await("standbys " + candidates.active() + " to become synchronous");
     }
 
     /// Returns a step of the plan if it is safe while the preceding steps are blocked.
