@@ -14,7 +14,6 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.operations.health.HealthFacts;
 import io.tamada.operations.plan.Consequence;
-import io.tamada.operations.plan.internal.MemberSurvey;
 import io.tamada.operations.plan.internal.Plan;
 import io.tamada.operations.protocol.ErrorCode;
 import java.time.Duration;
@@ -121,15 +120,8 @@ public record ClusterAccess(
     /// Collects the facts for a plan, and asks the selected members for their current WAL
     /// positions.
     public HealthFacts survey(GroupView group, Predicate<MemberName> asked) {
-        return new HealthFacts(
-                dcs.name(),
-                group.view(),
-                group.settings(),
-                group.fromDcs(),
-                MemberSurvey.of(
-                        group.view(),
-                        asked,
-                        members -> reports(members, HealthFacts.FRESH_STATUS_PATH)));
+        return HealthFacts.fresh(
+                dcs.name(), group.view(), group.settings(), group.fromDcs(), asked, this::reports);
     }
 
     /// Plans an operation on members that may be in different Citus groups. The first refusal is

@@ -20,12 +20,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -114,6 +116,25 @@ public record HealthFacts(
         boolean usable =
                 responding.isEmpty() || responding.stream().anyMatch(MemberReport::reachesDcs);
         return new HealthFacts(cluster, view, settings, dcsReachable && usable, reports);
+    }
+
+    /// Collects the facts for a plan, which needs the current WAL positions of the selected
+    /// members.
+    ///
+    /// @param ask as for [#collect]
+    public static HealthFacts fresh(
+            String cluster,
+            ClusterView view,
+            ClusterSettings settings,
+            boolean dcsReachable,
+            Predicate<MemberName> asked,
+            BiFunction<List<MemberStatus>, String, List<MemberReport>> ask) {
+        List<MemberStatus> members =
+                view.members().values().stream().filter(m -> asked.test(m.name())).toList();
+        Iterator<MemberReport> answers = ask.apply(members, FRESH_STATUS_PATH).iterator();
+        Map<MemberName, MemberReport> reports = new HashMap<>();
+        members.forEach(member -> reports.put(member.name(), answers.next()));
+        return new HealthFacts(cluster, view, settings, dcsReachable, reports);
     }
 
     /// Returns an objection if a member lags too far behind the leader; otherwise null. All WAL

@@ -3,7 +3,6 @@ package io.tamada.rest.endpoint;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.HaNode;
-import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
@@ -69,15 +68,17 @@ record ConfigEditEndpoint(
     }
 
     Response post(Request request) throws InterruptedException {
-        if (RequestBodies.required(request) instanceof RequestBodies.Body.Bad(Response answer)) {
-            return answer;
-        }
+        return RequestBodies.required(request, _ -> parseAndEdit(request));
+    }
+
+    private Response parseAndEdit(Request request) throws InterruptedException {
         ConfigDocument body;
         try {
-            body = strictly(((Request.Read.Complete) request.received()).text());
-            if (body.at("text") instanceof String text) {
-                body = body.with("after", strictly(text).root());
-            }
+            ConfigDocument sent = strictly(((Request.Read.Complete) request.received()).text());
+            body =
+                    sent.at("text") instanceof String text
+                            ? sent.with("after", strictly(text).root())
+                            : sent;
         } catch (JsonException e) {
             return Response.error(400, ErrorCode.INVALID_CONFIG, Errors.text(e));
         }
@@ -87,10 +88,7 @@ record ConfigEditEndpoint(
             return Response.text(
                     400, "before and after must be objects, and revision that of the review");
         }
-        return switch (store.read()) {
-            case ReadResult.Unknown(String problem) -> DcsCommands.unreachable(problem);
-            case ReadResult.Seen(ClusterView view) -> edit(request, body, view);
-        };
+        return store.withView(view -> edit(request, body, view));
     }
 
     private static ConfigDocument strictly(String json) {

@@ -5,7 +5,6 @@ import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
-import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.limits.ReplicationChoice;
 import io.tamada.ha.limits.UnreadConfig;
@@ -74,20 +73,14 @@ public final class ConfigEndpoint {
     /// Applies a deep merge in which null deletes a key. After a concurrent change, it is applied
     /// to the new configuration.
     Response patch(Request request) throws InterruptedException {
-        return switch (RequestBodies.required(request)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var patch) ->
-                    underLock(request, _ -> patch(request, ConfigDocument.of(patch)));
-        };
+        return RequestBodies.required(
+                request,
+                patch -> underLock(request, _ -> patch(request, ConfigDocument.of(patch))));
     }
 
     private Response patch(Request request, ConfigDocument patch) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
-            Response answer =
-                    switch (store.read()) {
-                        case ReadResult.Unknown(String problem) -> DcsCommands.unreachable(problem);
-                        case ReadResult.Seen(ClusterView view) -> patch(request, view, patch);
-                    };
+            Response answer = store.withView(view -> patch(request, view, patch));
             if (attempt == PATCHES_MAX || !ErrorCode.CONFLICT.text().equals(answer.code())) {
                 return answer;
             }
@@ -151,18 +144,12 @@ public final class ConfigEndpoint {
 
     /// Replaces the whole configuration unconditionally.
     Response put(Request request) throws InterruptedException {
-        return switch (RequestBodies.required(request)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var body) ->
-                    underLock(request, _ -> put(request, ConfigDocument.of(body)));
-        };
+        return RequestBodies.required(
+                request, body -> underLock(request, _ -> put(request, ConfigDocument.of(body))));
     }
 
     private Response put(Request request, ConfigDocument given) throws InterruptedException {
-        return switch (store.read()) {
-            case ReadResult.Unknown(String problem) -> DcsCommands.unreachable(problem);
-            case ReadResult.Seen(ClusterView view) -> replace(request, view, given);
-        };
+        return store.withView(view -> replace(request, view, given));
     }
 
     private Response underLock(Request request, Endpoint change) throws InterruptedException {

@@ -57,13 +57,13 @@ record ConfigReviewEndpoint(HostProgram program) {
 
     Response check(Request request) throws InterruptedException {
         ConfigService service = program.configService().orElse(null);
-        return switch (RequestBodies.optional(request)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var body) ->
-                    service == null
-                            ? Response.text(501, NO_SERVICE)
-                            : Response.json(200, document(service.check(ConfigDocument.of(body))));
-        };
+        return RequestBodies.optional(
+                request,
+                body ->
+                        service == null
+                                ? Response.text(501, NO_SERVICE)
+                                : Response.json(
+                                        200, document(service.check(ConfigDocument.of(body)))));
     }
 
     private static Map<String, @Nullable Object> document(ConfigService.Check check) {
@@ -110,29 +110,24 @@ record ConfigReviewEndpoint(HostProgram program) {
         return Response.json(200, entries);
     }
 
-    Response previous(Request request) {
-        return switch (RequestBodies.required(request)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var fields) -> {
-                ConfigDocument body = ConfigDocument.of(fields);
-                Object given = body.at("steps");
-                long steps = given == null ? 1 : given instanceof Long number ? number : 0;
-                if (!(body.at("config") instanceof Map) || steps < 1) {
-                    yield Response.text(
-                            400, "config must be an object, and steps a positive integer");
-                }
-                yield program.configService()
-                        .flatMap(service ->
-                                service.previous(
-                                        body.section("config"),
-                                        Math.clamp(steps, 1, Integer.MAX_VALUE)))
-                        .map(previous -> unlessIncomplete(previous, body))
-                        .orElseGet(() ->
-                                Response.text(
-                                        404,
-                                        "That configuration is not in the history of this member"));
-            }
-        };
+    Response previous(Request request) throws InterruptedException {
+        return RequestBodies.required(request, fields -> previous(ConfigDocument.of(fields)));
+    }
+
+    private Response previous(ConfigDocument body) {
+        Object given = body.at("steps");
+        long steps = given == null ? 1 : given instanceof Long number ? number : 0;
+        if (!(body.at("config") instanceof Map) || steps < 1) {
+            return Response.text(400, "config must be an object, and steps a positive integer");
+        }
+        return program.configService()
+                .flatMap(service ->
+                        service.previous(
+                                body.section("config"), Math.clamp(steps, 1, Integer.MAX_VALUE)))
+                .map(previous -> unlessIncomplete(previous, body))
+                .orElseGet(() ->
+                        Response.text(
+                                404, "That configuration is not in the history of this member"));
     }
 
     /// Returns the earlier configuration, or an error if it has masked secrets and the request does

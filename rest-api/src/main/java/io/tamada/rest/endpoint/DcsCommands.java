@@ -19,15 +19,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// DCS operations for REST commands. Each call is limited to the cluster's `retry_timeout`.
-final class DcsCommands {
+record DcsCommands(HaNode node) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-
-    private final HaNode node;
-
-    DcsCommands(HaNode node) {
-        this.node = node;
-    }
 
     private Deadline deadline() {
         return Deadline.after(node.time(), node.status().settings().timings().retryTimeout());
@@ -35,6 +29,22 @@ final class DcsCommands {
 
     ReadResult read() throws InterruptedException {
         return node.store().read(deadline());
+    }
+
+    interface ViewHandler {
+        Response handle(ClusterView view) throws InterruptedException;
+    }
+
+    /// Reads the DCS for a command. Responds with 503 if the DCS is unreachable.
+    Response withView(ViewHandler handler) throws InterruptedException {
+        return switch (read()) {
+            case ReadResult.Seen(ClusterView view) -> handler.handle(view);
+            case ReadResult.Unknown(String problem) ->
+                    Response.error(
+                            503,
+                            ErrorCode.DCS_UNAVAILABLE,
+                            "The DCS is unreachable; nothing was changed: " + problem);
+        };
     }
 
     /// Writes an entry, and wakes the engine if the write may have been applied.
@@ -94,13 +104,6 @@ final class DcsCommands {
                         502,
                         ErrorCode.DCS_REJECTED,
                         "The DCS rejected the change of the " + subject + ": " + reason);
-    }
-
-    static Response unreachable(String problem) {
-        return Response.error(
-                503,
-                ErrorCode.DCS_UNAVAILABLE,
-                "The DCS is unreachable; nothing was changed: " + problem);
     }
 
     static Response uncertain(String problem) {

@@ -20,15 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the failsafe requests that members exchange while the DCS is unreachable.
-final class FailsafeEndpoint {
+record FailsafeEndpoint(HaNode node) {
 
     private static final long SECONDS_MAX = 1_000_000_000;
-
-    private final HaNode node;
-
-    FailsafeEndpoint(HaNode node) {
-        this.node = node;
-    }
 
     /// Returns the members whose consent is required. The DCS keeps the list when failsafe mode is
     /// turned off, but it is not used then.
@@ -46,36 +40,34 @@ final class FailsafeEndpoint {
     }
 
     /// Handles a primary's request for consent to keep running.
-    Response post(Request request) {
-        return switch (RequestBodies.required(request)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var body) -> {
-                FailsafePing ping = ping(body);
-                yield ping == null
-                        ? Response.text(
-                                400,
-                                "name, conn_url and api_url must be strings, slots a mapping of names to numbers")
-                        : isFromStranger(request, ping.name(), ping.apiUrl()::equals)
-                                ? notAMember()
-                                : answer(node.failsafe(ping));
-            }
-        };
+    Response post(Request request) throws InterruptedException {
+        return RequestBodies.required(request, body -> consent(request, body));
+    }
+
+    private Response consent(Request request, Map<String, @Nullable Object> body) {
+        FailsafePing ping = ping(body);
+        return ping == null
+                ? Response.text(
+                        400,
+                        "name, conn_url and api_url must be strings, slots a mapping of names to numbers")
+                : isFromStranger(request, ping.name(), ping.apiUrl()::equals)
+                        ? notAMember()
+                        : answer(node.failsafe(ping));
     }
 
     /// Handles a candidate's vote request.
-    Response put(Request request) {
-        return switch (RequestBodies.required(request)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var body) -> {
-                MemberName name = name(body);
-                Duration lasts = seconds(body.get("ttl"));
-                yield name == null || lasts == null
-                        ? Response.text(400, "name must be a string, ttl a number of seconds")
-                        : isFromStranger(request, name, _ -> true)
-                                ? notAMember()
-                                : answer(node.vote(new Candidacy(name, lasts)));
-            }
-        };
+    Response put(Request request) throws InterruptedException {
+        return RequestBodies.required(request, body -> vote(request, body));
+    }
+
+    private Response vote(Request request, Map<String, @Nullable Object> body) {
+        MemberName name = name(body);
+        Duration lasts = seconds(body.get("ttl"));
+        return name == null || lasts == null
+                ? Response.text(400, "name must be a string, ttl a number of seconds")
+                : isFromStranger(request, name, _ -> true)
+                        ? notAMember()
+                        : answer(node.vote(new Candidacy(name, lasts)));
     }
 
     /// Whether a request without a recipient header comes from an unknown member. Patroni and

@@ -14,7 +14,6 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.operations.health.Claim;
 import io.tamada.operations.health.FailoverTime;
 import io.tamada.operations.health.HealthFacts;
-import io.tamada.operations.plan.internal.MemberSurvey;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
 import java.util.List;
@@ -159,15 +158,13 @@ final class HealthSurvey {
     /// Asks the selected members for their current WAL positions, which a plan needs.
     HealthFacts fresh(ClusterView view, ClusterSettings settings, Predicate<MemberName> asked) {
         HaStatus status = node.status();
-        return new HealthFacts(
+        return HealthFacts.fresh(
                 status.scope(),
                 view,
                 settings,
                 status.storeReachable(),
-                MemberSurvey.of(
-                        view,
-                        asked,
-                        members -> ask(members, HealthFacts.FRESH_STATUS_PATH, PROBE_TIMEOUT)));
+                asked,
+                (members, path) -> ask(members, path, PROBE_TIMEOUT));
     }
 
     private List<MemberReport> ask(List<MemberStatus> members, String path, Duration timeout) {

@@ -19,19 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards `/members/NAME/ACTION` to `/ACTION` on the named member.
-final class MembersEndpoint {
+record MembersEndpoint(HaNode node, OperatorEndpoint operator) {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
-
-    private final HaNode node;
-
-    private final OperatorEndpoint operator;
-
-    MembersEndpoint(HaNode node, OperatorEndpoint operator) {
-        this.node = node;
-
-        this.operator = operator;
-    }
 
     /// @param here handles the action if the request names this member
     Endpoint forwarding(Endpoint here) {
@@ -72,22 +62,12 @@ final class MembersEndpoint {
             MemberRelay relay, Peer peer, String method, String action, Request request)
             throws InterruptedException {
         boolean reads = method.equals("GET");
-        String body = null;
-        if (!reads) {
-            switch (request.received()) {
-                case Request.Read.Absent() -> {}
-                case Request.Read.Complete(String text) -> body = text;
-                case Request.Read.TooLong() -> {
-                    return Response.text(413, "The request body is too large");
-                }
-                case Request.Read.NoMemory() -> {
-                    return Response.busy();
-                }
-                case Request.Read.Broken(String problem) -> {
-                    return Response.text(400, "Cannot read the request body: " + problem);
-                }
-            }
+        Request.Read read = reads ? new Request.Read.Absent() : request.received();
+        Response unreadable = RequestBodies.unreadable(read);
+        if (unreadable != null) {
+            return unreadable;
         }
+        String body = read instanceof Request.Read.Complete(String text) ? text : null;
         Deadline by = Deadline.after(node.time(), reads ? READ_TIMEOUT : operator.timeout(null));
         return switch (relay.forward(peer, method, action + query(request), body, by)) {
             case MemberRelay.Reply.Answered(int status, String type, String text) ->

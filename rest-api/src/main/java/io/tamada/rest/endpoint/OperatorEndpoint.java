@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Passes restart and reinitialize requests to this member's engine.
-final class OperatorEndpoint {
+record OperatorEndpoint(HaNode node, DcsCommands store, AsyncOperations operations) {
 
     static final String TRACK = "track";
 
@@ -33,23 +33,8 @@ final class OperatorEndpoint {
     private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CONFIGURATION_WAIT = Duration.ofSeconds(30);
 
-    private final HaNode node;
-    private final DcsCommands store;
-
-    private final AsyncOperations operations;
-
-    OperatorEndpoint(HaNode node, DcsCommands store, AsyncOperations operations) {
-        this.node = node;
-        this.store = store;
-
-        this.operations = operations;
-    }
-
     Response restart(Request request) throws InterruptedException {
-        return switch (RequestBodies.optional(request)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var body) -> restart(body);
-        };
+        return RequestBodies.optional(request, this::restart);
     }
 
     private Response restart(Map<String, @Nullable Object> body) throws InterruptedException {
@@ -119,19 +104,23 @@ final class OperatorEndpoint {
     }
 
     Response reinitialize(Request request) throws InterruptedException {
-        return switch (RequestBodies.optional(request)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var body) -> {
-                Optional<Boolean> force = flag(body, "force");
-                Optional<Boolean> fromLeader =
-                        flag(body, body.containsKey("from_leader") ? "from_leader" : "from-leader");
-                yield force.isEmpty() || fromLeader.isEmpty()
-                        ? Response.text(400, "force and from_leader must be true or false")
-                        : reinitialize(
-                                request,
-                                new OperatorRequest.Reinitialize(force.get(), fromLeader.get()));
-            }
-        };
+        return RequestBodies.optional(
+                request,
+                body -> {
+                    Optional<Boolean> force = flag(body, "force");
+                    Optional<Boolean> fromLeader =
+                            flag(
+                                    body,
+                                    body.containsKey("from_leader")
+                                            ? "from_leader"
+                                            : "from-leader");
+                    return force.isEmpty() || fromLeader.isEmpty()
+                            ? Response.text(400, "force and from_leader must be true or false")
+                            : reinitialize(
+                                    request,
+                                    new OperatorRequest.Reinitialize(
+                                            force.get(), fromLeader.get()));
+                });
     }
 
     private Response reinitialize(Request request, OperatorRequest.Reinitialize order)

@@ -232,14 +232,7 @@ public final class ReadEndpoints {
             return known.page();
         }
         Response page =
-                Response.text(
-                                200,
-                                MetricsText.of(
-                                        status,
-                                        survey.recent(),
-                                        certificateExpiry(),
-                                        journalEntries(),
-                                        now))
+                Response.text(200, metricsOf(status, now).text())
                         .withContentType("text/plain; version=0.0.4; charset=utf-8");
         metrics = new Metrics(status, now, page);
         return page;
@@ -355,12 +348,11 @@ public final class ReadEndpoints {
 
     /// The content of `GET /metrics`.
     public List<Metric> metricValues() throws InterruptedException {
-        return MetricsText.values(
-                node.status(),
-                survey.recent(),
-                certificateExpiry(),
-                journalEntries(),
-                node.time().nanos());
+        return metricsOf(node.status(), node.time().nanos()).values();
+    }
+
+    private MetricsText metricsOf(HaStatus status, long now) throws InterruptedException {
+        return MetricsText.of(status, survey.recent(), certificateExpiry(), journalEntries(), now);
     }
 
     /// The content of `GET /patroni`, made of JSON's types alone.

@@ -42,15 +42,14 @@ record RemoveMemberEndpoint(
     }
 
     Response post(Request request) throws InterruptedException {
-        return switch (RequestBodies.required(request)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var body) ->
-                    body.get("member") instanceof String name
-                                    && !name.isBlank()
-                                    && !name.equals(MemberName.RESERVED)
-                            ? remove(MemberName.of(name))
-                            : Response.text(400, "member: must be the name of a member");
-        };
+        return RequestBodies.required(
+                request,
+                body ->
+                        body.get("member") instanceof String name
+                                        && !name.isBlank()
+                                        && !name.equals(MemberName.RESERVED)
+                                ? remove(MemberName.of(name))
+                                : Response.text(400, "member: must be the name of a member"));
     }
 
     private Response remove(MemberName name) throws InterruptedException {

@@ -48,50 +48,55 @@ final class RequestBodies {
         return values;
     }
 
-    sealed interface Body {
-        record Given(Map<String, @Nullable Object> object) implements Body {}
-
-        record Bad(Response response) implements Body {}
+    interface Handler {
+        Response handle(Map<String, @Nullable Object> body) throws InterruptedException;
     }
 
-    /// Reads a body that must be a non-empty JSON object.
-    static Body required(Request request) {
-        return read(request, false);
+    /// Passes the body to the handler. Responds with an error unless it is a non-empty JSON object.
+    static Response required(Request request, Handler handler) throws InterruptedException {
+        return read(request, false, handler);
     }
 
-    /// Reads an optional body. A missing or empty body is treated as `{}`.
-    static Body optional(Request request) {
-        return read(request, true);
+    /// Like [#required], but a missing or empty body is treated as `{}`.
+    static Response optional(Request request, Handler handler) throws InterruptedException {
+        return read(request, true, handler);
     }
 
-    private static Body read(Request request, boolean optional) {
-        return switch (request.received()) {
-            case Request.Read.Absent() ->
-                    optional ? new Body.Given(Map.of()) : bad(411, "Content-Length is missing");
-            case Request.Read.TooLong() -> bad(413, "The request body is too large");
-            case Request.Read.NoMemory() -> new Body.Bad(Response.busy());
+    /// Returns the error for a body that could not be received; null if it is complete or absent.
+    static @Nullable Response unreadable(Request.Read body) {
+        return switch (body) {
+            case Request.Read.Absent _, Request.Read.Complete _ -> null;
+            case Request.Read.TooLong() -> Response.text(413, "The request body is too large");
+            case Request.Read.NoMemory() -> Response.busy();
             case Request.Read.Broken(String problem) ->
-                    bad(400, "Cannot read the request body: " + problem);
-            case Request.Read.Complete(String text) when text.isBlank() && optional ->
-                    new Body.Given(Map.of());
-            case Request.Read.Complete(String text) when values(text) > VALUES_MAX ->
-                    bad(413, "The request body has more than " + VALUES_MAX + " JSON values");
-            case Request.Read.Complete(String text) -> parsed(text, optional);
+                    Response.text(400, "Cannot read the request body: " + problem);
         };
     }
 
-    private static Body parsed(String text, boolean optional) {
-        try {
-            Map<String, @Nullable Object> object = Json.parseObject(text);
-            return object.isEmpty() && !optional
-                    ? bad(400, "The request body must be a non-empty JSON object")
-                    : new Body.Given(object);
-        } catch (JsonException e) {
-            return bad(400, Errors.text(e));
+    private static Response read(Request request, boolean optional, Handler handler)
+            throws InterruptedException {
+        Request.Read body = request.received();
+        Response unreadable = unreadable(body);
+        if (unreadable != null) {
+            return unreadable;
         }
-    }
-
-    private static Body bad(int status, String text) {
-        return new Body.Bad(Response.text(status, text));
+        if (!(body instanceof Request.Read.Complete(String text))) {
+            return optional
+                    ? handler.handle(Map.of())
+                    : Response.text(411, "Content-Length is missing");
+        }
+        if (values(text) > VALUES_MAX) {
+            return Response.text(
+                    413, "The request body has more than " + VALUES_MAX + " JSON values");
+        }
+        Map<String, @Nullable Object> object;
+        try {
+            object = optional && text.isBlank() ? Map.of() : Json.parseObject(text);
+        } catch (JsonException e) {
+            return Response.text(400, Errors.text(e));
+        }
+        return object.isEmpty() && !optional
+                ? Response.text(400, "The request body must be a non-empty JSON object")
+                : handler.handle(object);
     }
 }

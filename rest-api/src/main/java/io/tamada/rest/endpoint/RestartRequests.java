@@ -28,7 +28,10 @@ final class RestartRequests {
 
     /// @param now wall time
     static Parsed parse(Map<String, @Nullable Object> body, Instant now) {
-        RestartFilter filter = RestartFilter.NONE;
+        MemberRole role = null;
+        String version = null;
+        boolean pending = false;
+        Duration timeout = null;
         Instant at = null;
         for (Map.Entry<String, @Nullable Object> e : body.entrySet()) {
             Object value = e.getValue();
@@ -42,53 +45,34 @@ final class RestartRequests {
                     }
                 }
                 case "role" -> {
-                    if (!(value instanceof String role) || !ROLES.contains(role)) {
+                    if (!(value instanceof String name) || !ROLES.contains(name)) {
                         return bad(
                                 "PostgreSQL role should be either primary, standby_leader, or replica");
                     }
-                    filter =
-                            new RestartFilter(
-                                    MemberRole.of(role).orElseThrow(),
-                                    filter.belowVersion(),
-                                    filter.onlyPending(),
-                                    filter.timeout());
+                    role = MemberRole.of(name).orElseThrow();
                 }
                 case "postgres_version" -> {
-                    String version = String.valueOf(value);
+                    version = String.valueOf(value);
                     String problem = versionProblem(version);
                     if (problem != null) {
                         return bad(problem);
                     }
-                    filter =
-                            new RestartFilter(
-                                    filter.role(), version, filter.onlyPending(), filter.timeout());
                 }
                 case "timeout" -> {
                     OptionalLong seconds = Values.seconds(value);
                     if (seconds.isEmpty() || seconds.getAsLong() <= 0) {
                         return bad("Timeout should be a positive number of seconds");
                     }
-                    filter =
-                            new RestartFilter(
-                                    filter.role(),
-                                    filter.belowVersion(),
-                                    filter.onlyPending(),
-                                    Duration.ofSeconds(seconds.getAsLong()));
+                    timeout = Duration.ofSeconds(seconds.getAsLong());
                 }
-                case "restart_pending" -> {
-                    boolean pending = value != null && Values.bool(value).orElse(true);
-                    filter =
-                            new RestartFilter(
-                                    filter.role(),
-                                    filter.belowVersion(),
-                                    pending,
-                                    filter.timeout());
-                }
+                case "restart_pending" ->
+                        pending = value != null && Values.bool(value).orElse(true);
                 default -> {
                     return bad("Unknown filter for the scheduled restart: " + e.getKey());
                 }
             }
         }
+        RestartFilter filter = new RestartFilter(role, version, pending, timeout);
         return at == null ? new Parsed.Now(filter) : new Parsed.Later(filter, at);
     }
 

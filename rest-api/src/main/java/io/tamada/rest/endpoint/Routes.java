@@ -261,34 +261,29 @@ public final class Routes implements AutoCloseable {
         change(
                 "PATCH",
                 "/config",
-                OpenApiOperation.of("Updates part of the dynamic configuration.")
+                configChangeDoc("Updates part of the dynamic configuration.")
                         .body("The keys to change. A null value removes the key.")
-                        .responses(200, "The new configuration.")
-                        .query(
-                                ConfigEndpoint.DRY_RUN,
-                                "If `true`, validates the change without applying it, and returns the resulting `config` with `notes`.")
-                        .responses(
-                                400, "The body is not a JSON object or contains an invalid value.")
                         .responses(
                                 409,
-                                "The request conflicted with concurrent changes of the configuration too many times.")
-                        .responses(502, "The DCS rejected the write.")
-                        .responses(503, DCS_UNREACHABLE),
+                                "The request conflicted with concurrent changes of the configuration too many times."),
                 config::patch);
         change(
                 "PUT",
                 "/config",
-                OpenApiOperation.of("Replaces the whole dynamic configuration.")
-                        .body("The new configuration.")
-                        .responses(200, "The new configuration.")
-                        .query(
-                                ConfigEndpoint.DRY_RUN,
-                                "If `true`, validates the change without applying it, and returns the resulting `config` with `notes`.")
-                        .responses(
-                                400, "The body is not a JSON object or contains an invalid value.")
-                        .responses(502, "The DCS rejected the write.")
-                        .responses(503, DCS_UNREACHABLE),
+                configChangeDoc("Replaces the whole dynamic configuration.")
+                        .body("The new configuration."),
                 config::put);
+    }
+
+    private static OpenApiOperation configChangeDoc(String summary) {
+        return OpenApiOperation.of(summary)
+                .responses(200, "The new configuration.")
+                .query(
+                        ConfigEndpoint.DRY_RUN,
+                        "If `true`, validates the change without applying it, and returns the resulting `config` with `notes`.")
+                .responses(400, "The body is not a JSON object or contains an invalid value.")
+                .responses(502, "The DCS rejected the write.")
+                .responses(503, DCS_UNREACHABLE);
     }
 
     private void leadership(SwitchoverEndpoint switchover) {
@@ -488,13 +483,12 @@ public final class Routes implements AutoCloseable {
                             .responses(200, "The event was received.")
                             .responses(400, "The body is not a JSON object."),
                     request ->
-                            switch (RequestBodies.required(request)) {
-                                case RequestBodies.Body.Bad(Response answer) -> answer;
-                                case RequestBodies.Body.Given(var event) -> {
-                                    program.groupEvent(event);
-                                    yield Response.text(200, "OK");
-                                }
-                            });
+                            RequestBodies.required(
+                                    request,
+                                    event -> {
+                                        program.groupEvent(event);
+                                        return Response.text(200, "OK");
+                                    }));
         }
     }
 

@@ -35,13 +35,12 @@ public record SenderCheck(HaNode node, HostProgram program, MemberHosts memberHo
         return new Routes.Route(
                 route.accessLevel(),
                 request ->
-                        switch (RequestBodies.required(request)) {
-                            case RequestBodies.Body.Bad(Response answer) -> answer;
-                            case RequestBodies.Body.Given(var body) ->
-                                    route.accessLevel() == AccessLevel.FAILSAFE
-                                            ? failsafe(request, body, route.endpoint())
-                                            : event(request, body, route.endpoint());
-                        });
+                        RequestBodies.required(
+                                request,
+                                body ->
+                                        route.accessLevel() == AccessLevel.FAILSAFE
+                                                ? failsafe(request, body, route.endpoint())
+                                                : event(request, body, route.endpoint())));
     }
 
     private Response event(Request request, Map<String, @Nullable Object> body, Endpoint endpoint)

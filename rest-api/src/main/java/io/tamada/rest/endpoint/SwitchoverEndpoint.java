@@ -50,13 +50,12 @@ record SwitchoverEndpoint(HaNode node, DcsCommands store, HealthSurvey survey) {
     }
 
     private Response post(boolean failover, Request http) throws InterruptedException {
-        return switch (RequestBodies.required(http)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var body) ->
-                    post(
-                            LeaderChangeBody.parse(failover, body, node.time().wall()),
-                            http.hasFlag(AsyncOperations.ASYNC));
-        };
+        return RequestBodies.required(
+                http,
+                body ->
+                        post(
+                                LeaderChangeBody.parse(failover, body, node.time().wall()),
+                                http.hasFlag(AsyncOperations.ASYNC)));
     }
 
     private Response post(LeaderChangeBody body, boolean async) throws InterruptedException {
@@ -68,10 +67,7 @@ record SwitchoverEndpoint(HaNode node, DcsCommands store, HealthSurvey survey) {
                             ? PlanEndpoint.response(LeaderChangePlan.SCHEDULED_IN_PAUSE)
                             : Response.error(status, ErrorCode.INVALID_REQUEST, text);
             case LeaderChangeBody.Valid(FailoverRequest request) ->
-                    switch (store.read()) {
-                        case ReadResult.Unknown(String problem) -> DcsCommands.unreachable(problem);
-                        case ReadResult.Seen(ClusterView view) -> run(request, view, async);
-                    };
+                    store.withView(view -> run(request, view, async));
         };
     }
 
@@ -189,14 +185,11 @@ record SwitchoverEndpoint(HaNode node, DcsCommands store, HealthSurvey survey) {
 
     /// Cancels a scheduled switchover.
     Response cancel(Request request) throws InterruptedException {
-        return switch (store.read()) {
-            case ReadResult.Unknown(String problem) -> DcsCommands.unreachable(problem);
-            case ReadResult.Seen(ClusterView view)
-                    when view.failover() != null && view.failover().value().isScheduled() ->
-                    cancel(view.failover());
-            case ReadResult.Seen _ ->
-                    Response.error(404, ErrorCode.NOTHING_TO_DO, "no switchover is scheduled");
-        };
+        return store.withView(view ->
+                view.failover() != null && view.failover().value().isScheduled()
+                        ? cancel(view.failover())
+                        : Response.error(
+                                404, ErrorCode.NOTHING_TO_DO, "no switchover is scheduled"));
     }
 
     private Response cancel(Versioned<FailoverRequest> scheduled) throws InterruptedException {

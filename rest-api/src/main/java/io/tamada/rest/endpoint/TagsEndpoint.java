@@ -42,10 +42,7 @@ record TagsEndpoint(
     }
 
     Response tag(Request request) throws InterruptedException {
-        return switch (RequestBodies.required(request)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var tags) -> run(TagRequest.tag(member(request), tags));
-        };
+        return RequestBodies.required(request, tags -> run(TagRequest.tag(member(request), tags)));
     }
 
     Response drain(Request request) throws InterruptedException {

@@ -14,13 +14,13 @@ record UpgradeEndpoint(HostProgram program) {
     }
 
     Response post(Request request) throws InterruptedException {
-        return switch (RequestBodies.required(request)) {
-            case RequestBodies.Body.Bad(Response answer) -> answer;
-            case RequestBodies.Body.Given(var body) ->
-                    body.get("bin_dir") instanceof String binDir && binDir.matches("/\\P{Cntrl}*")
-                            ? answer(program.checkUpgrade(binDir))
-                            : Response.text(400, "bin_dir must be an absolute path");
-        };
+        return RequestBodies.required(
+                request,
+                body ->
+                        body.get("bin_dir") instanceof String binDir
+                                        && binDir.matches("/\\P{Cntrl}*")
+                                ? answer(program.checkUpgrade(binDir))
+                                : Response.text(400, "bin_dir must be an absolute path"));
     }
 
     private static Response answer(Map<String, Object> document) {

@@ -52,26 +52,7 @@ public final class MetricsText {
     /// @param journalEntries the sequence number of the newest journal entry
     /// @param health null if there is no recent verdict
     /// @param certificateExpiry the expiry of the REST API's certificate; null without HTTPS
-    public static String of(
-            HaStatus status,
-            @Nullable ClusterHealth health,
-            @Nullable Instant certificateExpiry,
-            long journalEntries,
-            long now) {
-        return page(status, health, certificateExpiry, journalEntries, now).out.toString();
-    }
-
-    /// Returns the same metrics as [#of], as objects instead of text.
-    public static List<Metric> values(
-            HaStatus status,
-            @Nullable ClusterHealth health,
-            @Nullable Instant certificateExpiry,
-            long journalEntries,
-            long now) {
-        return List.copyOf(page(status, health, certificateExpiry, journalEntries, now).samples);
-    }
-
-    private static MetricsText page(
+    public static MetricsText of(
             HaStatus status,
             @Nullable ClusterHealth health,
             @Nullable Instant certificateExpiry,
@@ -90,6 +71,14 @@ public final class MetricsText {
             page.verdict(health);
         }
         return page;
+    }
+
+    public String text() {
+        return out.toString();
+    }
+
+    public List<Metric> values() {
+        return List.copyOf(samples);
     }
 
     private static String escaped(String label) {

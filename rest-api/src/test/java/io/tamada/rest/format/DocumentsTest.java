@@ -436,6 +436,6 @@ class DocumentsTest {
     }
 
     private static String metrics(HaStatus status) {
-        return MetricsText.of(status, null, null, 42, NOW);
+        return MetricsText.of(status, null, null, 42, NOW).text();
     }
 }

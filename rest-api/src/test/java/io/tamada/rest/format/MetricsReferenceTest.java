@@ -53,7 +53,7 @@ class MetricsReferenceTest {
         ClusterHealth health =
                 ClusterHealth.of(
                         new HealthFacts("batman", view, status.settings(), true, Map.of()));
-        String response = MetricsText.of(status, health, Instant.EPOCH, 0, Statuses.NOW);
+        String response = MetricsText.of(status, health, Instant.EPOCH, 0, Statuses.NOW).text();
         List<String> rows =
                 FAMILY.matcher(response).results().map(MetricsReferenceTest::row).toList();
         assertThat(rows)
