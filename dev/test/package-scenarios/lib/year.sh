@@ -110,7 +110,7 @@ certify() {
     run "$1" <<<"cd /etc/tamada/${2:-}; chown root:postgres *.crt *.key; chmod 640 *.crt *.key"
 }
 
-names_unfinished() { run 1 <<<"tamadactl doctor | grep $1; runuser -u postgres -- tamada doctor /etc/tamada/node.yml | grep $1"; }
+names_unfinished() { run 1 <<<"tamadactl doctor | grep $1"; }
 
 turn_on_tls() {
     new_authority 1

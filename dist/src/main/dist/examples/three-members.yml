@@ -2,7 +2,7 @@
 # file with their own `name`, addresses and `partner_addrs`. The cluster tolerates the loss of any one member.
 #   tamada --generate-members        writes all three files; see tamada --help
 #   tamada --validate-config FILE    checks the configuration
-#   tamada doctor FILE               also checks the host, the DCS and the other members
+#   tamada doctor FILE               also checks the host, the DCS and the logins
 scope: demo
 name: node1
 

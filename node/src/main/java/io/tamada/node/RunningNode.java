@@ -12,7 +12,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.node.doctor.Doctor;
-import io.tamada.node.doctor.TransitionCheck;
+import io.tamada.node.doctor.TransitionalSettings;
 import io.tamada.node.internal.LiveSettings;
 import io.tamada.node.internal.NodeChecks;
 import io.tamada.node.internal.NodeHost;
@@ -409,7 +409,7 @@ final class RunningNode implements HostProgram {
         PostgresManager manager = configs.server().manager();
         MemberObservations server =
                 manager == null ? MemberObservations.NONE : manager.observations();
-        List<String> transitional = TransitionCheck.settings(live.local());
+        List<String> transitional = TransitionalSettings.of(live.local());
         return rehearsals
                 .addTo(server.toBuilder())
                 .transitionalSettings(

@@ -51,8 +51,7 @@ class DnsCacheWarningTest {
         Files.writeString(
                 practice.file, practice.yaml + "lease_guard: off\nwatchdog: {mode: off}\n");
         ReadResult silence = new ReadResult.Unknown("no store");
-        ShelfProvider.STOCK.put(
-                practice.home.toString(), new ReadOnlyDcs(silence, practice.time, Duration.ZERO));
+        ShelfProvider.STOCK.put(practice.home.toString(), new ReadOnlyDcs(silence));
         Logger log = Logger.getLogger("io.tamada");
         Handler recorder = new Recorder();
         log.addHandler(recorder);

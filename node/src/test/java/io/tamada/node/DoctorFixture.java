@@ -10,7 +10,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SystemId;
-import io.tamada.node.doctor.Machine;
+import io.tamada.node.doctor.GuardTrial;
 import io.tamada.node.internal.DoctorReport;
 import io.tamada.node.internal.NodeChecks;
 import io.tamada.testkit.internal.FreePorts;
@@ -20,18 +20,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 
 /// A host with a correct configuration, into which a test introduces a fault.
-final class DoctorFixture implements Machine {
+final class DoctorFixture implements GuardTrial {
 
     static final String SYSTEM_ID = "7300000000000000001";
     static final Instant TODAY = Instant.parse("2030-01-01T12:00:00Z");
@@ -41,12 +38,9 @@ final class DoctorFixture implements Machine {
     final Path data;
     final Path file;
     final ManualTime time = new ManualTime();
-    final Map<String, Long> limits = new HashMap<>();
     final Map<String, String> environment = new TreeMap<>();
     String yaml;
     ReadResult shown = new ReadResult.Seen(ClusterView.EMPTY);
-    Duration latency = Duration.ofMillis(5);
-    long usable = Long.MAX_VALUE;
     boolean guarded = true;
     int code;
 
@@ -56,10 +50,16 @@ final class DoctorFixture implements Machine {
         data = home.resolve("data");
         file = home.resolve("node.yml");
         time.setWall(TODAY);
-        for (String name : List.of("postgres", "pg_ctl", "initdb", "pg_basebackup", "pg_rewind")) {
+        for (String name :
+                List.of(
+                        "postgres",
+                        "pg_ctl",
+                        "initdb",
+                        "pg_controldata",
+                        "pg_basebackup",
+                        "pg_rewind")) {
             program(name, "15.6");
         }
-        script("pg_controldata", controlData());
         yaml =
                 """
                 scope: demo
@@ -103,12 +103,6 @@ final class DoctorFixture implements Machine {
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    private String controlData() {
-        return "case $1 in --version) echo 'pg_controldata (PostgreSQL) 15.6' ;; *) cat "
-                + home
-                + "/control ;; esac\n";
-    }
-
     /// Data as PostgreSQL leaves it.
     void fillData() throws IOException {
         Files.createDirectories(data.resolve("global"));
@@ -116,18 +110,6 @@ final class DoctorFixture implements Machine {
         Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));
         Files.writeString(data.resolve("PG_VERSION"), "15\n");
         Files.writeString(data.resolve("global/pg_control"), "x");
-        control("on", 0);
-    }
-
-    void control(String hints, int checksums) throws IOException {
-        Files.writeString(
-                home.resolve("control"),
-                """
-                Database system identifier:           %s
-                wal_log_hints setting:                %s
-                Data page checksum version:           %d
-                """
-                        .formatted(SYSTEM_ID, hints, checksums));
     }
 
     /// A cluster with another member, reached where nobody asks it.
@@ -160,7 +142,7 @@ final class DoctorFixture implements Machine {
             Files.writeString(file, yaml);
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         }
-        ShelfProvider.STOCK.put(home.toString(), new ReadOnlyDcs(shown, time, latency));
+        ShelfProvider.STOCK.put(home.toString(), new ReadOnlyDcs(shown));
         String out;
         try {
             DcsProviders providers = DcsProviders.visibleTo(getClass().getClassLoader());
@@ -189,17 +171,7 @@ final class DoctorFixture implements Machine {
     }
 
     @Override
-    public OptionalLong usableBytes(Path path) {
-        return OptionalLong.of(usable);
-    }
-
-    @Override
-    public Map<String, Long> hardLimits() {
-        return limits;
-    }
-
-    @Override
-    public @Nullable String leaseGuardFailure(Path dataDir) {
+    public @Nullable String failure(Path dataDir) {
         return guarded ? null : "it is missing";
     }
 }

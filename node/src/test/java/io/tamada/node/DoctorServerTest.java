@@ -57,12 +57,9 @@ class DoctorServerTest {
             server.query("ALTER ROLE repl PASSWORD 'open-sesame-repl'");
 
             server.query("ALTER ROLE repl NOREPLICATION");
-            names(
-                    own(server),
-                    "role repl does not have the REPLICATION attribute",
-                    "ALTER ROLE repl REPLICATION");
+            names(own(server), "as user repl (for replication):", "REPLICATION for replication");
             server.query("DROP ROLE repl");
-            names(own(server), "role repl does not exist", "CREATE ROLE repl LOGIN REPLICATION");
+            names(own(server), "as user repl (for replication):", "check that the role exists");
             server.query("CREATE ROLE repl LOGIN REPLICATION PASSWORD 'open-sesame-repl'");
 
             admit(server, "host replication repl 127.0.0.0/8 reject\n" + HBA);
@@ -74,7 +71,7 @@ class DoctorServerTest {
 
             server.query("ALTER SYSTEM SET full_page_writes = off");
             server.query("SELECT pg_reload_conf()");
-            names(own(server), "full_page_writes is off", "set full_page_writes to on");
+            names(own(server), "pg_rewind requires full_page_writes", "set full_page_writes");
             server.query("ALTER SYSTEM RESET full_page_writes");
             server.query("SELECT pg_reload_conf()");
 

@@ -15,14 +15,10 @@ import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.internal.InMemoryStore;
-import io.tamada.testkit.internal.ManualTime;
 import java.time.Duration;
 
 /// A read-only DCS: every write fails.
-///
-/// @param latency how long a read takes
-record ReadOnlyDcs(ReadResult shown, ManualTime time, Duration latency)
-        implements DistributedConfigStore {
+record ReadOnlyDcs(ReadResult shown) implements DistributedConfigStore {
 
     @Override
     public DcsCapabilities capabilities() {
@@ -31,7 +27,6 @@ record ReadOnlyDcs(ReadResult shown, ManualTime time, Duration latency)
 
     @Override
     public ReadResult read(Deadline by) {
-        time.advance(latency);
         return shown;
     }
 

@@ -101,8 +101,7 @@ class ReloadTest {
         practice.yaml += "lease_guard: off\nwatchdog: {mode: off}\n";
         Files.writeString(practice.file, practice.yaml);
         ReadResult silence = new ReadResult.Unknown("no store");
-        ShelfProvider.STOCK.put(
-                practice.home.toString(), new ReadOnlyDcs(silence, practice.time, Duration.ZERO));
+        ShelfProvider.STOCK.put(practice.home.toString(), new ReadOnlyDcs(silence));
         return practice;
     }
 

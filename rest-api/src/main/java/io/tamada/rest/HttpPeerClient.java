@@ -28,9 +28,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -205,7 +202,13 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         List<Peer> all = List.copyOf(peers);
         threads.execute(() -> {
             try {
-                var _ = clocks(all, "/liveness", Deadline.after(time, WARM_INTERVAL));
+                var _ =
+                        all(
+                                all,
+                                Deadline.after(time, WARM_INTERVAL),
+                                peer -> builder(peer.apiUrl(), "/liveness").GET(),
+                                _ -> true,
+                                _ -> false);
             } catch (InterruptedException e) {
                 // The client was closed.
             }
@@ -233,39 +236,6 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                 // The client was closed.
             }
         });
-    }
-
-    /// Reads the wall clocks of other members. Blocks until all have responded or the deadline
-    /// passes.
-    public Map<MemberName, PeerClock> clocks(Collection<Peer> peers, Deadline by)
-            throws InterruptedException {
-        // Patroni's `/liveness` response has no Date header.
-        return clocks(peers, "/health", by);
-    }
-
-    private Map<MemberName, PeerClock> clocks(Collection<Peer> peers, String path, Deadline by)
-            throws InterruptedException {
-        return all(
-                peers,
-                by,
-                peer -> builder(peer.apiUrl(), path).GET(),
-                response ->
-                        response.headers()
-                                .firstValue("Date")
-                                .map(HttpPeerClient::clock)
-                                .orElse(
-                                        new PeerClock.ClockUnknown(
-                                                "the response has no Date header")),
-                PeerClock.ClockUnknown::new);
-    }
-
-    private static PeerClock clock(String date) {
-        try {
-            return new PeerClock.Shows(
-                    ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant());
-        } catch (DateTimeParseException e) {
-            return new PeerClock.ClockUnknown("the response has an invalid Date header");
-        }
     }
 
     @Override

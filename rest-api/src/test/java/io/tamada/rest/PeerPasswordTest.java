@@ -75,7 +75,6 @@ class PeerPasswordTest {
         List<Peer> peers = List.of(peer);
 
         var _ = client.ask(peers, soon());
-        var _ = client.clocks(peers, soon());
         var _ = client.isAlive(peer, soon());
         var _ = client.forward(peer, "GET", "/config", null, soon());
         assertThat(client.failsafe(PING, peers, soon()).get(peer.name()))

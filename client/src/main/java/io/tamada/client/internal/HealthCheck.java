@@ -16,7 +16,6 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.operations.health.ClusterCheck;
 import io.tamada.operations.health.ClusterFacts;
 import io.tamada.operations.health.HealthFacts;
-import io.tamada.operations.protocol.ClockSkew;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,6 +34,10 @@ public final class HealthCheck {
 
     /// A response that takes longer than this is too imprecise to measure a member's clock.
     private static final Duration CLOCK_PROBE_MAX = Duration.ofSeconds(1);
+
+    /// How far the clocks of two members may be apart. Schedules, logs and backups compare their
+    /// timestamps; leases do not.
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(1);
 
     /// The result for one group.
     public record Report(ClusterHealth health, List<Verdict> checks) {}
@@ -161,7 +164,7 @@ public final class HealthCheck {
         }
         Duration apart =
                 offsets.isEmpty() ? Duration.ZERO : offsets.lastKey().minus(offsets.firstKey());
-        if (apart.compareTo(ClockSkew.LIMIT) <= 0) {
+        if (apart.compareTo(CLOCK_SKEW_MAX) <= 0) {
             return List.of();
         }
         String says =

@@ -37,19 +37,22 @@ final class CertificateCheck implements Check {
     private CertificateExpiry read(LocalConfiguration local) {
         CertificateExpiry all = new CertificateExpiry();
         Map<Path, List<X509Certificate>> authorities = new LinkedHashMap<>();
-        boolean https = file(local.document().section("restapi"), "certfile") != null;
+        boolean https =
+                DiagnosticContext.file(local.document().section("restapi"), "certfile") != null;
         for (TlsFiles files : TlsFiles.all(local.dcsSection())) {
             if (!https && !files.section().equals(local.dcsSection())) {
                 continue;
             }
             ConfigDocument section = local.document().section(files.section());
-            Path own = file(section, files.cert());
+            Path own = DiagnosticContext.file(section, files.cert());
             if (own != null) {
-                Path key = Objects.requireNonNullElse(file(section, files.key()), own);
+                Path key =
+                        Objects.requireNonNullElse(
+                                DiagnosticContext.file(section, files.key()), own);
                 String password = Objects.toString(section.at(files.password()), null);
                 all.addChain("the certificate in " + own, certificates(own, key, password));
             }
-            Path ca = file(section, files.ca());
+            Path ca = DiagnosticContext.file(section, files.ca());
             if (ca != null && Values.bool(section.at("verify")).orElse(true)) {
                 authorities.put(ca, certificates(ca, null, null));
             }
@@ -79,9 +82,5 @@ final class CertificateCheck implements Check {
             // certificates.
         }
         return loaded.getOrDefault(file, List.of());
-    }
-
-    private static @Nullable Path file(ConfigDocument section, String setting) {
-        return section.at(setting) instanceof String name && !name.isBlank() ? Path.of(name) : null;
     }
 }

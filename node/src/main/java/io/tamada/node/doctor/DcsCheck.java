@@ -6,26 +6,15 @@ import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.Versioned;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Checks the reachability, latency and contents of the DCS.
-final class DcsCheck implements Check {
+/// Checks that this member can use the DCS, and understands the dynamic configuration in it.
+record DcsCheck(DcsProbe probe) implements Check {
 
     private static final String CONSEQUENCE =
             "without the DCS no member can become the leader, and a leader demotes itself when its lease expires";
-
-    /// A lease renewal takes several sequential requests, and each may be retried. A request that
-    /// takes this fraction of the ttl leaves no time for that.
-    private static final int TTL_DIVISOR = 20;
-
-    private final DcsProbe probe;
-
-    DcsCheck(DcsProbe probe) {
-        this.probe = probe;
-    }
 
     @Override
     public List<Finding> examine(DiagnosticContext context) {
@@ -33,28 +22,12 @@ final class DcsCheck implements Check {
         switch (probe.result()) {
             case ReadResult.Unknown(String problem) -> reportUnreachable(context, problem, found);
             case ReadResult.Seen(ClusterView view) -> {
-                checkLatency(context, found);
                 probe.causes().stream()
                         .filter(cause -> cause.code().equals(AccessDenial.CODE))
                         .forEach(cause ->
                                 found.add(
                                         Topic.STORE.problem(
                                                 cause.message(), CONSEQUENCE, cause.remedy())));
-                view.problems()
-                        .forEach(problem ->
-                                found.add(
-                                        Topic.STORE.warning(
-                                                problem,
-                                                "a value that cannot be parsed is ignored",
-                                                "correct it with tamadactl edit-config, or remove the key")));
-                context.cluster()
-                        .problems()
-                        .forEach(problem ->
-                                found.add(
-                                        Topic.STORE.warning(
-                                                "dynamic configuration: " + problem,
-                                                "all members use the substituted value",
-                                                "correct it with tamadactl edit-config")));
                 found.addAll(ignoredKeys(view));
                 PartnerList.check(
                                 context.local().dcsSection(),
@@ -98,40 +71,15 @@ final class DcsCheck implements Check {
             return;
         }
 
-        if (context.isDcsEmbedded()) {
-            found.add(
-                    Topic.STORE.warning(
-                            section + "the embedded DCS does not respond: " + problem,
-                            CONSEQUENCE,
-                            "start the agents of a majority of the voters, and check that they reach each other"));
-            return;
-        }
-
         found.add(
-                Topic.STORE.problem(
-                        context.nameAndLocation(context.local().dcsSection())
-                                + ": no response within retry_timeout ("
-                                + context.cluster().timings().retryTimeout().toSeconds()
-                                + " s): "
-                                + problem,
-                        CONSEQUENCE,
-                        "check that the DCS is running and reachable from this host (firewall, DNS, TLS, credentials)"));
-    }
-
-    private void checkLatency(DiagnosticContext context, List<Finding> found) {
-        HaTimings timings = context.cluster().timings();
-        if (probe.latency().compareTo(timings.ttl().dividedBy(TTL_DIVISOR)) > 0) {
-            found.add(
-                    Topic.STORE.warning(
-                            "a read took "
-                                    + probe.latency().toMillis()
-                                    + " ms, with a ttl of "
-                                    + timings.ttl().toSeconds()
-                                    + " s",
-                            "with slightly more load, a healthy leader can lose its lease",
-                            "use a faster disk and network for the DCS, or set ttl to at least "
-                                    + (probe.latency().toSeconds() + 1) * TTL_DIVISOR
-                                    + " s"));
-        }
+                context.isDcsEmbedded()
+                        ? Topic.STORE.warning(
+                                section + "the embedded DCS does not respond: " + problem,
+                                CONSEQUENCE,
+                                "start the agents of a majority of the voters, and check that they reach each other")
+                        : Topic.STORE.problem(
+                                section + "no response within retry_timeout: " + problem,
+                                CONSEQUENCE,
+                                "check that the DCS is running and reachable from this host (firewall, DNS, TLS, credentials)"));
     }
 }

@@ -14,14 +14,9 @@ import java.util.List;
 
 /// The result of reading the DCS.
 ///
-/// @param result the last response
-/// @param latency the duration of the slower of two timed reads, which follow a first read that
-///   connects; zero without a response
 /// @param causes why a read has failed, if the backend knows
 /// @param voters the addresses of an embedded DCS's voters; empty if they are unknown
-record DcsProbe(ReadResult result, Duration latency, List<Finding> causes, List<String> voters) {
-
-    private static final int READS = 2;
+record DcsProbe(ReadResult result, List<Finding> causes, List<String> voters) {
 
     /// Reads the configured DCS as a client, without taking a lease or a vote.
     static DcsProbe run(DiagnosticContext context, DcsProviders providers)
@@ -38,28 +33,16 @@ record DcsProbe(ReadResult result, Duration latency, List<Finding> causes, List<
                                 context.local().citusGroup(),
                                 timings,
                                 context.time()))) {
-            return timedReads(store, context, timings.retryTimeout());
+            Duration timeout = timings.retryTimeout();
+            ReadResult result = store.read(Deadline.after(context.time(), timeout));
+            List<String> voters =
+                    result instanceof ReadResult.Seen
+                            ? voters(store, Deadline.after(context.time(), timeout))
+                            : List.of();
+            return new DcsProbe(result, store.problems(), voters);
         } catch (IllegalArgumentException e) {
-            return new DcsProbe(
-                    new ReadResult.Unknown(Errors.text(e)), Duration.ZERO, List.of(), List.of());
+            return new DcsProbe(new ReadResult.Unknown(Errors.text(e)), List.of(), List.of());
         }
-    }
-
-    private static DcsProbe timedReads(
-            DistributedConfigStore store, DiagnosticContext context, Duration timeout)
-            throws InterruptedException {
-        ReadResult result = store.read(Deadline.after(context.time(), timeout));
-        long longest = 0;
-        for (int i = 0; i < READS && result instanceof ReadResult.Seen; i++) {
-            long before = context.time().nanos();
-            result = store.read(Deadline.after(context.time(), timeout));
-            longest = Math.max(longest, context.time().nanos() - before);
-        }
-        List<String> voters =
-                result instanceof ReadResult.Seen
-                        ? voters(store, Deadline.after(context.time(), timeout))
-                        : List.of();
-        return new DcsProbe(result, Duration.ofNanos(longest), store.problems(), voters);
     }
 
     private static List<String> voters(DistributedConfigStore store, Deadline by)

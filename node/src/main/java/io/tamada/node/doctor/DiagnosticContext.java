@@ -9,14 +9,11 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
-import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.Key;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.node.internal.LiveSettings;
-import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.settings.SettingsTree;
 import io.tamada.pg.sql.ServerAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,7 +32,7 @@ public record DiagnosticContext(
         LocalConfiguration local,
         List<Diagnostic> findings,
         Map<String, String> environment,
-        Machine machine,
+        GuardTrial guard,
         TimeSource time,
         boolean isServerRunning,
         @Nullable ClusterView view) {
@@ -43,12 +40,12 @@ public record DiagnosticContext(
     /// Returns the context of the checks that need only the configuration.
     static DiagnosticContext of(LocalConfiguration local, TimeSource time) {
         return new DiagnosticContext(
-                local, List.of(), Map.of(), new LinuxMachine(), time, false, null);
+                local, List.of(), Map.of(), GuardTrial::onThisHost, time, false, null);
     }
 
     DiagnosticContext withView(ClusterView seen) {
         return new DiagnosticContext(
-                local, findings, environment, machine, time, isServerRunning, seen);
+                local, findings, environment, guard, time, isServerRunning, seen);
     }
 
     /// Returns the dynamic configuration from the DCS, else the initial one of a new cluster.
@@ -93,6 +90,11 @@ public record DiagnosticContext(
                 : value.toString();
     }
 
+    /// Returns the file that a setting names, or null.
+    static @Nullable Path file(ConfigDocument section, String setting) {
+        return section.at(setting) instanceof String name && !name.isBlank() ? Path.of(name) : null;
+    }
+
     /// Returns the name of a setting and the location where it is set.
     String nameAndLocation(String... path) {
         return String.join(".", path) + " (" + local.locationOf(path) + ")";
@@ -112,23 +114,13 @@ public record DiagnosticContext(
                         found.remedy());
     }
 
-    /// Returns the `bootstrap` section; null if it is invalid, which validation reports.
-    @Nullable BootstrapSettings bootstrap() {
-        try {
-            return BootstrapSettings.of(
-                    new SettingsTree("bootstrap", local.document().section("bootstrap")));
-        } catch (IllegalArgumentException _) {
-            return null;
-        }
-    }
-
     Path dataDir() {
         String directory = text("postgresql", "data_dir");
         return Path.of(directory == null ? "" : directory).toAbsolutePath().normalize();
     }
 
     boolean hasData() {
-        return java.nio.file.Files.isRegularFile(dataDir().resolve("PG_VERSION"));
+        return Files.isRegularFile(dataDir().resolve("PG_VERSION"));
     }
 
     /// Returns the published address of a member's server; null if it has none.
@@ -163,23 +155,8 @@ public record DiagnosticContext(
         return hosts;
     }
 
-    /// Returns the number of known members, including this one.
-    int memberCount() {
-        ClusterView seen = view;
-        int known = 1;
-        if (seen != null) {
-            known = seen.members().size() + (seen.member(local.name()) == null ? 1 : 0);
-        }
-        return Math.max(known, 1 + local.dcsPeers().size());
-    }
-
     /// Whether the members run the DCS themselves, so that it is unreachable until they start.
     boolean isDcsEmbedded() {
         return local.dcsListenSetting().isPresent();
-    }
-
-    /// Whether a Boolean setting of the effective `postgresql` section is on.
-    boolean isOn(Key.Flag key) {
-        return Values.bool(postgresql().at(key.leaf())).orElse(key.defaultValue());
     }
 }

@@ -6,10 +6,9 @@ import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.SystemTime;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// The list of a member's checks. `tamada doctor` runs it once, and the agent runs those that are
 /// [due][Check#due]. The checks of a running server are listed in
@@ -27,14 +26,10 @@ public final class Doctor {
                 new CertificateUseCheck(),
                 new RestAccessCheck(),
                 new LoopbackCheck(),
-                new TransitionCheck(),
                 new AccessCheck(),
-                new ReplicationCheck(),
                 new ServerCheck(),
-                new MembersCheck(),
                 new VerdictCheck(),
-                new FencingCheck(),
-                new ResourceCheck());
+                new FencingCheck());
     }
 
     private Doctor() {}
@@ -50,22 +45,6 @@ public final class Doctor {
             found.addAll(check.examine(context));
         }
         return found;
-    }
-
-    /// Runs the checks of the data directory and the executables that can prevent a start. They
-    /// need neither the DCS nor a server.
-    public static List<Diagnostic> beforeStart(
-            LocalConfiguration local, Path dataDir, Programs programs) {
-        return Stream.concat(
-                        DataDirectoryCheck.accessProblem(dataDir).stream()
-                                .map(text ->
-                                        new Diagnostic(
-                                                Diagnostic.Severity.REFUSED,
-                                                local.locationOf("postgresql", "data_dir"),
-                                                "postgresql.data_dir",
-                                                text)),
-                        ProgramsCheck.missingExecutables(local, programs).stream())
-                .toList();
     }
 
     /// Returns warnings about settings that would prevent other hosts from connecting. These checks
@@ -93,11 +72,7 @@ public final class Doctor {
     /// @return the distinct findings; empty if there are none
     public static List<Finding> examine(DiagnosticContext context, DcsProviders providers)
             throws InterruptedException {
-        return examine(context, DcsProbe.run(context, providers));
-    }
-
-    static List<Finding> examine(DiagnosticContext context, DcsProbe probe)
-            throws InterruptedException {
+        DcsProbe probe = DcsProbe.run(context, providers);
         DiagnosticContext seen =
                 probe.result() instanceof ReadResult.Seen(var view)
                         ? context.withView(view)
@@ -108,7 +83,7 @@ public final class Doctor {
         return found.stream()
                 .map(seen::withLocation)
                 .distinct()
-                .sorted(java.util.Comparator.comparing(Finding::severity).reversed())
+                .sorted(Comparator.comparing(Finding::severity).reversed())
                 .toList();
     }
 

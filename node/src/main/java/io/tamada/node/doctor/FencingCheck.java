@@ -29,8 +29,8 @@ public final class FencingCheck implements Check {
 
     /// Tests the lease guard, and returns the finding that would prevent the agent from starting,
     /// if any.
-    public static Optional<Diagnostic> beforeStart(LocalConfiguration local, Machine machine) {
-        return refusal(local, guardFailure(local, machine));
+    public static Optional<Diagnostic> beforeStart(LocalConfiguration local, GuardTrial guard) {
+        return refusal(local, guardFailure(local, guard));
     }
 
     /// Returns a refusal if the member would have no fencing although the user has not chosen that.
@@ -54,10 +54,10 @@ public final class FencingCheck implements Check {
                                 + "; otherwise set up a watchdog, or set lease_guard: off to lead without fencing"));
     }
 
-    private static @Nullable String guardFailure(LocalConfiguration local, Machine machine) {
+    private static @Nullable String guardFailure(LocalConfiguration local, GuardTrial guard) {
         return guardMode(local) == LeaseGuard.Mode.OFF
                 ? null
-                : machine.leaseGuardFailure(
+                : guard.failure(
                         Path.of(String.valueOf(local.document().at("postgresql", "data_dir")))
                                 .toAbsolutePath()
                                 .normalize());
@@ -129,7 +129,7 @@ public final class FencingCheck implements Check {
 
     private static void checkLeaseGuard(DiagnosticContext context, List<Finding> found) {
 
-        String failure = guardFailure(context.local(), context.machine());
+        String failure = guardFailure(context.local(), context.guard());
         if (failure == null) {
             return;
         }

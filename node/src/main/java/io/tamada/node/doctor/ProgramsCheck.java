@@ -4,23 +4,28 @@ import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.keys.PostgresKeys;
 import io.tamada.ha.limits.PostgresVersions;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.PgVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the PostgreSQL executables and the commands in the configuration.
-final class ProgramsCheck implements Check {
+/// Checks the PostgreSQL executables, and the commands that may first be needed in a failover.
+public final class ProgramsCheck implements Check {
 
     /// The executables without which the agent does not start. The others are needed only to create
     /// or repair a data directory.
     private static final List<String> ESSENTIAL = List.of("postgres", "pg_ctl", "pg_controldata");
+
+    ProgramsCheck() {}
 
     @Override
     public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
@@ -30,7 +35,9 @@ final class ProgramsCheck implements Check {
         return found;
     }
 
-    static Optional<Diagnostic> missingExecutables(LocalConfiguration local, Programs programs) {
+    /// Returns the finding of the preflight checks if an executable is missing.
+    public static Optional<Diagnostic> missingExecutables(
+            LocalConfiguration local, Programs programs) {
         List<String> absent =
                 Stream.of(
                                 "postgres",
@@ -94,103 +101,63 @@ final class ProgramsCheck implements Check {
                             "upgrade Tamada"));
         }
 
-        for (String name : List.of("pg_ctl", "initdb", "pg_controldata", "pg_basebackup")) {
-            checkSameVersion(programs, name, server, version, found);
-        }
-        if (context.isOn(PostgresKeys.USE_PG_REWIND)) {
-            if (programs.find("pg_rewind") == null) {
+        for (String name :
+                List.of("pg_ctl", "initdb", "pg_controldata", "pg_basebackup", "pg_rewind")) {
+            Path program = programs.find(name);
+            PgVersion own = program == null ? PgVersion.UNKNOWN : programs.version(program);
+            if (own.isKnown() && own.major() != version.major()) {
                 found.add(
                         Topic.PROGRAMS.problem(
-                                "pg_rewind was not found next to "
-                                        + server
-                                        + ", but use_pg_rewind is on",
-                                "a former primary with diverged WAL must be reinitialized to rejoin the cluster",
-                                "install it (it is part of the server package), or set use_pg_rewind to false"));
-            } else {
-                checkSameVersion(programs, "pg_rewind", server, version, found);
+                                "%s is version %s, but %s is version %s"
+                                        .formatted(
+                                                program,
+                                                own.majorText(),
+                                                server,
+                                                version.majorText()),
+                                "executables of another major version reject the data directory when they are needed",
+                                "set postgresql.bin_dir to a directory with the executables of one version"));
             }
         }
-    }
-
-    private static void checkSameVersion(
-            Programs programs, String name, Path server, PgVersion version, List<Finding> found)
-            throws InterruptedException {
-        Path program = programs.find(name);
-        PgVersion own = program == null ? PgVersion.UNKNOWN : programs.version(program);
-        if (own.isKnown() && own.major() != version.major()) {
+        PgVersion data = new DataDirectory(context.dataDir()).version();
+        if (data.isKnown() && !data.majorText().equals(version.majorText())) {
             found.add(
-                    Topic.PROGRAMS.problem(
-                            program
-                                    + " is version "
-                                    + own.majorText()
-                                    + ", but "
-                                    + server
-                                    + " is version "
-                                    + version.majorText(),
-                            "executables of another major version reject the data directory when they are needed",
-                            "set postgresql.bin_dir to a directory with the executables of one version"));
+                    Topic.DATA_DIRECTORY.problem(
+                            "%s was initialized by PostgreSQL %s, but the executables are version %s"
+                                    .formatted(
+                                            context.dataDir(),
+                                            data.majorText(),
+                                            version.majorText()),
+                            "PostgreSQL starts only from a data directory of the same major version",
+                            "set postgresql.bin_dir to the executables of version "
+                                    + data.majorText()));
         }
     }
 
     private static void checkCommands(DiagnosticContext context, List<Finding> found) {
-        if (context.postgresql().at("callbacks") instanceof Map<?, ?> callbacks) {
+        ConfigDocument postgresql = context.postgresql();
+        Programs programs = new Programs(context);
+        if (postgresql.at("callbacks") instanceof Map<?, ?> callbacks) {
             callbacks.forEach((event, command) ->
-                    checkCommand(
-                            context,
-                            "postgresql.callbacks." + event,
-                            command,
-                            "the callback will not run when its event occurs",
-                            found));
+                    checkCommand(programs, "callbacks." + event, command, found));
         }
         for (String key : List.of("pre_promote", "before_stop")) {
-            checkCommand(
-                    context,
-                    "postgresql." + key,
-                    context.postgresql().at(key),
-                    key.equals("pre_promote")
-                            ? "a promotion is canceled if this command fails"
-                            : "the command will not run before PostgreSQL stops",
-                    found);
+            checkCommand(programs, key, postgresql.at(key), found);
         }
-        if (context.postgresql().at("create_replica_methods") instanceof List<?> methods) {
-            methods.stream()
-                    .map(String::valueOf)
-                    .filter(method -> !method.equals("basebackup"))
-                    .forEach(method ->
-                            checkCommand(
-                                    context,
-                                    "postgresql." + method + ".command",
-                                    context.postgresql().at(method, "command") == null
-                                            ? method
-                                            : context.postgresql().at(method, "command"),
-                                    "a replica cannot be created with this method",
-                                    found));
-        }
-        for (String key : List.of("post_bootstrap", "post_init")) {
-            checkCommand(
-                    context,
-                    "bootstrap." + key,
-                    context.local().document().at("bootstrap", key),
-                    "the bootstrap is canceled and the new cluster is discarded if this command fails",
-                    found);
-        }
-        String method = context.text("bootstrap", "method");
-        if (method != null) {
-            checkCommand(
-                    context,
-                    "bootstrap." + method + ".command",
-                    context.local().document().at("bootstrap", method, "command"),
-                    "the cluster cannot be bootstrapped without this command",
-                    found);
+        if (postgresql.at("create_replica_methods") instanceof List<?> methods) {
+            for (Object method : methods) {
+                String name = String.valueOf(method);
+                if (!name.equals("basebackup")) {
+                    Object command =
+                            Objects.requireNonNullElse(postgresql.at(name, "command"), name);
+                    checkCommand(programs, name + ".command", command, found);
+                }
+            }
         }
     }
 
+    /// @param setting the name of a setting in the section `postgresql`
     private static void checkCommand(
-            DiagnosticContext context,
-            String setting,
-            @Nullable Object value,
-            String why,
-            List<Finding> found) {
+            Programs programs, String setting, @Nullable Object value, List<Finding> found) {
         if (value == null || value.toString().isBlank()) {
             return;
         }
@@ -201,16 +168,14 @@ final class ProgramsCheck implements Check {
             // The validation reports it.
             return;
         }
-        if (new Programs(context).canRun(program)) {
+        if (programs.canRun(program)) {
             return;
         }
         found.add(
                 Topic.PROGRAMS.problem(
-                        setting
-                                + ": '"
-                                + program
-                                + "' was not found or is not executable by this user",
-                        why,
+                        "postgresql.%s: '%s' was not found or is not executable by this user"
+                                .formatted(setting, program),
+                        "the command fails when the agent needs it, for example in a failover",
                         "correct the path, or make it executable (chmod +x)"));
     }
 }

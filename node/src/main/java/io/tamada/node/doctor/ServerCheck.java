@@ -24,6 +24,9 @@ final class ServerCheck implements Check {
     /// the login itself.
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(40);
 
+    private static final String REWINDABLE =
+            "SELECT current_setting('full_page_writes') = 'on' AND 'on' IN (current_setting('wal_log_hints'), current_setting('data_checksums'))";
+
     @Override
     public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
         ServerSettings settings = context.settings();
@@ -73,13 +76,13 @@ final class ServerCheck implements Check {
                                     "ALTER ROLE " + user + " SUPERUSER"));
                     return;
                 }
-                checkReplicationRole(sql);
-                if (settings.repair.useRewind() && "off".equals(sql.one("SHOW full_page_writes"))) {
+                checkOwnReplicationLogin();
+                if (settings.repair.useRewind() && !"t".equals(sql.one(REWINDABLE))) {
                     found.add(
                             Topic.REWIND.warning(
-                                    "full_page_writes is off",
-                                    "pg_rewind requires it on the source server, and a crash can corrupt the data",
-                                    "set full_page_writes to on"));
+                                    "pg_rewind requires full_page_writes, and either wal_log_hints or data checksums",
+                                    "without them, a former primary must be reinitialized",
+                                    "set full_page_writes and wal_log_hints to on, and restart PostgreSQL"));
                 }
                 ServerChecks.Report report =
                         ServerChecks.once(settings, sql, context.time().wall());
@@ -113,36 +116,17 @@ final class ServerCheck implements Check {
             }
         }
 
-        private void checkReplicationRole(PersistentSession sql) throws SQLException {
-            String user = settings.replication.usernameOrSystemUser();
-            String canReplicate =
-                    sql.one(
-                            "SELECT rolreplication OR rolsuper FROM pg_roles WHERE rolname = "
-                                    + Sql.literal(user));
-            if (canReplicate == null) {
-                found.add(
-                        Topic.SERVER.problem(
-                                "role " + user + " does not exist",
-                                "standbys connect as this role, and cannot replicate without it",
-                                "CREATE ROLE " + user + " LOGIN REPLICATION PASSWORD '...'"));
-            } else if (canReplicate.equals("f")) {
-                found.add(
-                        Topic.SERVER.problem(
-                                "role " + user + " does not have the REPLICATION attribute",
-                                "standbys connect as this role, and cannot replicate without the attribute",
-                                "ALTER ROLE " + user + " REPLICATION"));
-            } else {
-                String given = context.text("postgresql", "connect_address");
-                ServerAddress published =
-                        given == null
-                                ? logins.localTcpAddress()
-                                : ServerAddress.parse("postgresql.connect_address", given);
-                // Skip the test if the name resolves to a loopback address only on this host,
-                // because a standby would connect from another address.
-                if (HostNames.hiddenLoopback(published.host()).isEmpty()
-                        || HostNames.isSingleHost(published.host(), context.otherHosts())) {
-                    checkReplicationLogin(published, "PostgreSQL at " + published.urlForm());
-                }
+        private void checkOwnReplicationLogin() {
+            String given = context.text("postgresql", "connect_address");
+            ServerAddress published =
+                    given == null
+                            ? logins.localTcpAddress()
+                            : ServerAddress.parse("postgresql.connect_address", given);
+            // Skip the test if the name resolves to a loopback address only on this host, because a
+            // standby would connect from another address.
+            if (HostNames.hiddenLoopback(published.host()).isEmpty()
+                    || HostNames.isSingleHost(published.host(), context.otherHosts())) {
+                checkReplicationLogin(published, "PostgreSQL at " + published.urlForm());
             }
         }
 
@@ -180,9 +164,10 @@ final class ServerCheck implements Check {
                     case "28P01" ->
                             "correct the password in the configuration, or in PostgreSQL (ALTER ROLE "
                                     + user
-                                    + " PASSWORD ...)";
-                    case "28000", "08004" ->
-                            "add an entry to pg_hba.conf (postgresql.pg_hba in the configuration), grant LOGIN to the role, or correct its password, which PGPASSWORD can also set";
+                                    + " PASSWORD ...), and check that the role exists";
+                    case "28000", "08004", "42501" ->
+                            "add an entry to pg_hba.conf (postgresql.pg_hba in the configuration), give the role the attribute LOGIN (and REPLICATION for replication), or correct its password, which PGPASSWORD can also set";
+
                     case "53300" -> "increase max_connections or max_wal_senders on that server";
                     default -> "check that the server is running and reachable from this host";
                 });

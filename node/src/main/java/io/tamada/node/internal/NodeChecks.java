@@ -15,8 +15,7 @@ import io.tamada.node.NodeException;
 import io.tamada.node.doctor.DiagnosticContext;
 import io.tamada.node.doctor.Doctor;
 import io.tamada.node.doctor.FencingCheck;
-import io.tamada.node.doctor.LinuxMachine;
-import io.tamada.node.doctor.Machine;
+import io.tamada.node.doctor.GuardTrial;
 import io.tamada.node.log.Redactor;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.server.RunningPostmaster;
@@ -60,7 +59,8 @@ public final class NodeChecks {
             findings.addAll(ignoredStoredKeys(configuration));
         }
         if (!configuration.isRefused()) {
-            FencingCheck.beforeStart(configuration, new LinuxMachine()).ifPresent(findings::add);
+            FencingCheck.beforeStart(configuration, GuardTrial::onThisHost)
+                    .ifPresent(findings::add);
         }
         return findings;
     }
@@ -162,22 +162,21 @@ public final class NodeChecks {
         }
     }
 
-    /// Validates the configuration, and also checks the DCS, the running server and the other
-    /// members.
+    /// Validates the configuration, and also checks the DCS, the running server and the logins.
     public static DoctorReport diagnose(
             LocalConfiguration configuration,
             Map<String, String> environment,
             DcsProviders providers)
             throws InterruptedException {
         return diagnose(
-                configuration, environment, providers, new LinuxMachine(), new SystemTime());
+                configuration, environment, providers, GuardTrial::onThisHost, new SystemTime());
     }
 
     public static DoctorReport diagnose(
             LocalConfiguration configuration,
             Map<String, String> environment,
             DcsProviders providers,
-            Machine machine,
+            GuardTrial guard,
             TimeSource time)
             throws InterruptedException {
         Redactor redactor = new Redactor(configuration.secrets());
@@ -198,7 +197,7 @@ public final class NodeChecks {
                         UpgradedPrograms.applied(configuration),
                         findings,
                         environment,
-                        machine,
+                        guard,
                         time,
                         RunningPostmaster.of(data).isPresent(),
                         null);

@@ -5,8 +5,9 @@ import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.node.doctor.Doctor;
+import io.tamada.node.doctor.DataDirectoryCheck;
 import io.tamada.node.doctor.Programs;
+import io.tamada.node.doctor.ProgramsCheck;
 import io.tamada.node.pooler.PoolerSettings;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandRunner;
@@ -48,7 +49,9 @@ public final class Preflight {
     List<Diagnostic> checkFiles() {
         checkSections();
         int first = findings.size();
-        findings.addAll(Doctor.beforeStart(configuration, dataDir(), programs));
+        DataDirectoryCheck.accessProblem(dataDir())
+                .ifPresent(problem -> refuse(problem, "postgresql", "data_dir"));
+        ProgramsCheck.missingExecutables(configuration, programs).ifPresent(findings::add);
         checkSocketDirectories();
         if (findings.size() > first && ServerRecord.isRunning(dataDir())) {
             // These findings prevent only the next start of PostgreSQL. The running server still

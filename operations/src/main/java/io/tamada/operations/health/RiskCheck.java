@@ -4,11 +4,9 @@ import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.io.file.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// Finds risks and unfinished changes that leave the cluster healthy.
 final class RiskCheck implements ClusterCheck {
 
-    private static final long RETAINED_WAL_MAX = 1L << 30;
     private static final String FINISH =
             "finish the change on all members as docs/security.md describes";
 
@@ -67,24 +64,6 @@ final class RiskCheck implements ClusterCheck {
                         found.add(risk(each, "correct this key in the DCS").about("store")));
         found.addAll(differences(facts, "the agents", MemberReport::agent));
         found.addAll(differences(facts, "the PostgreSQL servers", MemberReport::serverRelease));
-        // A Patroni leader raises no alarm for a slot that retains WAL.
-        if (facts.members().stream()
-                .noneMatch(m -> facts.hasAlarm(m, AlarmCode.SLOT_RETAINS_WAL))) {
-            ClusterStatus status = facts.view().status();
-            status.slotPositions()
-                    .forEach((name, at) -> {
-                        long kept = status.optime().minus(at);
-                        if (kept > RETAINED_WAL_MAX) {
-                            found.add(
-                                    risk(
-                                                    "retains %s of WAL on the leader"
-                                                            .formatted(Sizes.text(kept)),
-                                                    "let its consumer catch up; only if it is gone for good, drop the slot: select pg_drop_replication_slot('%s')"
-                                                            .formatted(name))
-                                            .about("slot " + name));
-                        }
-                    });
-        }
         return found;
     }
 

@@ -256,7 +256,7 @@ public final class ControlFile {
     }
 
     /// Runs `pg_controldata`, whose output [#parse] reads.
-    public static CommandResult describe(CommandRunner runner, String program, Path dataDirectory)
+    private static CommandResult describe(CommandRunner runner, String program, Path dataDirectory)
             throws InterruptedException {
         return runner.run(
                 Command.of(program, dataDirectory.toString()).with(ENGLISH), TOOL_TIMEOUT);

@@ -16,7 +16,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
@@ -72,11 +71,6 @@ public final class LoginRehearsal {
     /// Returns the TCP address of the agent's own server.
     public ServerAddress localTcpAddress() {
         return logins.localAddress(false);
-    }
-
-    /// Whether the agent would use the Unix-domain socket under these access rules.
-    public boolean usesSocket(List<String> hba) {
-        return logins.usesSocket(() -> hba);
     }
 
     public Credentials rewindRole() {

@@ -88,7 +88,8 @@ class TextAtLimitTest {
                 List.of("a ", " ", ",", "\"", "#", "\\\n", "a\n"),
                 text -> {
                     Files.writeString(files.hba(), text);
-                    assertThat(HbaRules.of(files.activeHba()).invalidLines()).isNotEmpty();
+                    assertThat(HbaRules.of(files.activeHba()).rules())
+                            .anyMatch(rule -> rule.method().equals("unknown"));
                     assertThat(AccessLine.in(files.activeHba(), true).getFirst().compact())
                             .startsWith("host");
                 });

@@ -1,18 +1,18 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.ha.model.Finding;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Finds a password rotation or a switch to TLS that has not been finished.
-public final class TransitionCheck implements Check {
-    TransitionCheck() {}
+/// Finds a password rotation or a switch to TLS that has not been finished. The member publishes
+/// the result, and `tamadactl doctor` reports it.
+public final class TransitionalSettings {
+    private TransitionalSettings() {}
 
     /// Returns the names of the settings that make a member accept two passwords, or connections
     /// both with and without TLS.
-    public static List<String> settings(LocalConfiguration local) {
+    public static List<String> of(LocalConfiguration local) {
         return Stream.concat(
                         Stream.of("restapi.authentication", local.dcsSection())
                                 .map(section -> section + ".alternate_password")
@@ -23,18 +23,6 @@ public final class TransitionCheck implements Check {
                         Stream.of("restapi", local.dcsSection())
                                 .filter(section -> local.flag(false, section, "tls_optional"))
                                 .map(section -> section + ".tls_optional"))
-                .toList();
-    }
-
-    @Override
-    public List<Finding> examine(DiagnosticContext context) {
-        return settings(context.local()).stream()
-                .map(name ->
-                        Topic.SECRETS.warning(
-                                context.nameAndLocation(name.split("\\."))
-                                        + ": a change is not finished",
-                                "this member still accepts a second password, or connections without TLS",
-                                "finish the change on all members as docs/security.md describes, which removes this setting"))
                 .toList();
     }
 }
