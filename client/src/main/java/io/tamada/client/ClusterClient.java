@@ -16,7 +16,6 @@ import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.Results;
 import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.client.internal.config.ConfigHistoryReader;
-import io.tamada.client.internal.journal.ClusterJournal;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.dcs.health.ClusterHealth;
@@ -230,7 +229,7 @@ public final class ClusterClient implements AutoCloseable {
     /// Reads the decision journals of some members of a snapshot, as `tamadactl why` does. The
     /// progress listener gets a warning for each journal that is not available.
     public Explanation explain(ClusterSnapshot seen, List<MemberStatus> members) {
-        return new Explanation(ClusterJournal.read(call(), seen.group, List.copyOf(members)));
+        return new Explanation(call(), seen.view(), members);
     }
 
     /// Asks members for their status, which is more recent than that in the DCS.

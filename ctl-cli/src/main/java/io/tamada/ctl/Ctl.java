@@ -52,10 +52,6 @@ public final class Ctl implements AutoCloseable {
         return host;
     }
 
-    public GlobalOptions options() {
-        return options;
-    }
-
     public Console console() {
         return host.console();
     }
