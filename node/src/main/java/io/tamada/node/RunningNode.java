@@ -410,13 +410,12 @@ final class RunningNode implements HostProgram {
         MemberObservations server =
                 manager == null ? MemberObservations.NONE : manager.observations();
         List<String> transitional = TransitionalSettings.of(live.local());
-        return rehearsals
-                .addTo(server.toBuilder())
-                .transitionalSettings(
-                        transitional.isEmpty() ? null : String.join(", ", transitional))
-                .upgradeCheck(postgres.checking())
-                .dcsVoter(live.local().dcsListenSetting().isPresent())
-                .build();
+        MemberObservations.Builder all = server.toBuilder();
+        rehearsals.addTo(all);
+        all.transitionalSettings = transitional.isEmpty() ? null : String.join(", ", transitional);
+        all.upgradeCheck = postgres.checking();
+        all.dcsVoter = live.local().dcsListenSetting().isPresent();
+        return all.build();
     }
 
     @Override

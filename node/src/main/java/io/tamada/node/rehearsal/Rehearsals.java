@@ -222,10 +222,11 @@ public final class Rehearsals implements AutoCloseable {
     }
 
     /// Adds the fields for the status document.
-    public MemberObservations.Builder addTo(MemberObservations.Builder observations) {
+    public void addTo(MemberObservations.Builder observations) {
         Map<String, Map<Route, Rehearsed>> results = new TreeMap<>();
         peers.forEach((name, rehearsal) -> results.put(name.value(), rehearsal.results()));
-        return observations.configuredAt(configuredAt.toString()).rehearsals(results);
+        observations.configuredAt = configuredAt.toString();
+        observations.rehearsals = results;
     }
 
     @Override

@@ -73,38 +73,36 @@ public record MemberObservations(
     public record Rehearsed(Rehearsal outcome, @Nullable String configuredAt) {}
 
     public static MemberObservations parse(Map<?, ?> in) {
-        return builder()
-                .checked(texts(in.get("checked")))
-                .synchronousCommit(text(in.get("synchronous_commit")))
-                .asynchronousCommit(
-                        in.get("asynchronous_commit") instanceof List<?> scopes
-                                ? texts(scopes)
-                                : null)
-                .slotsAhead(in.get("slots_ahead") instanceof List<?> slots ? texts(slots) : null)
-                .slotsMissing(texts(in.get("slots_missing")))
-                .accessVersion(text(in.get("access_version")))
-                .archives(flag(in.get("archives")))
-                .lastArchivedWal(text(in.get("last_archived_wal")))
-                .offersTls(flag(in.get("offers_tls")))
-                .readOnly(in.get("read_only") instanceof List<?> found ? texts(found) : null)
-                .libcVersion(text(in.get("libc_version")))
-                .stalledStandbys(texts(in.get("stalled_standbys")))
-                .applyDelay(text(in.get("recovery_min_apply_delay")))
-                .backlog(
-                        in.get("replay_seconds") instanceof Number seconds
-                                ? new Backlog(
-                                        seconds.longValue(),
-                                        in.get("lasting_replay_seconds") instanceof Number least
-                                                ? least.longValue()
-                                                : 0)
-                                : null)
-                .configuredAt(text(in.get("configured_at")))
-                .rehearsals(
-                        in.get("rehearsals") instanceof Map<?, ?> all ? parseRehearsals(all) : null)
-                .transitionalSettings(text(in.get("transitional_settings")))
-                .upgradeCheck(text(in.get("upgrade_check")))
-                .dcsVoter(flag(in.get("dcs_voter")))
-                .build();
+        Builder found = builder();
+        found.checked = texts(in.get("checked"));
+        found.synchronousCommit = text(in.get("synchronous_commit"));
+        found.asynchronousCommit =
+                in.get("asynchronous_commit") instanceof List<?> scopes ? texts(scopes) : null;
+        found.slotsAhead = in.get("slots_ahead") instanceof List<?> slots ? texts(slots) : null;
+        found.slotsMissing = texts(in.get("slots_missing"));
+        found.accessVersion = text(in.get("access_version"));
+        found.archives = flag(in.get("archives"));
+        found.lastArchivedWal = text(in.get("last_archived_wal"));
+        found.offersTls = flag(in.get("offers_tls"));
+        found.readOnly = in.get("read_only") instanceof List<?> scopes ? texts(scopes) : null;
+        found.libcVersion = text(in.get("libc_version"));
+        found.stalledStandbys = texts(in.get("stalled_standbys"));
+        found.applyDelay = text(in.get("recovery_min_apply_delay"));
+        found.backlog =
+                in.get("replay_seconds") instanceof Number seconds
+                        ? new Backlog(
+                                seconds.longValue(),
+                                in.get("lasting_replay_seconds") instanceof Number least
+                                        ? least.longValue()
+                                        : 0)
+                        : null;
+        found.configuredAt = text(in.get("configured_at"));
+        found.rehearsals =
+                in.get("rehearsals") instanceof Map<?, ?> all ? parseRehearsals(all) : null;
+        found.transitionalSettings = text(in.get("transitional_settings"));
+        found.upgradeCheck = text(in.get("upgrade_check"));
+        found.dcsVoter = flag(in.get("dcs_voter"));
+        return found.build();
     }
 
     /// Whether the server accepts writes by default as a primary, or would; null if unknown.
@@ -200,146 +198,52 @@ public record MemberObservations(
     }
 
     public Builder toBuilder() {
-        return builder()
-                .checked(checked)
-                .synchronousCommit(synchronousCommit)
-                .asynchronousCommit(asynchronousCommit)
-                .slotsAhead(slotsAhead)
-                .slotsMissing(slotsMissing)
-                .accessVersion(accessVersion)
-                .archives(archives)
-                .lastArchivedWal(lastArchivedWal)
-                .offersTls(offersTls)
-                .readOnly(readOnly)
-                .libcVersion(libcVersion)
-                .stalledStandbys(stalledStandbys)
-                .applyDelay(applyDelay)
-                .backlog(backlog)
-                .configuredAt(configuredAt)
-                .rehearsals(rehearsals)
-                .transitionalSettings(transitionalSettings)
-                .upgradeCheck(upgradeCheck)
-                .dcsVoter(dcsVoter);
+        Builder copy = builder();
+        copy.checked = checked;
+        copy.synchronousCommit = synchronousCommit;
+        copy.asynchronousCommit = asynchronousCommit;
+        copy.slotsAhead = slotsAhead;
+        copy.slotsMissing = slotsMissing;
+        copy.accessVersion = accessVersion;
+        copy.archives = archives;
+        copy.lastArchivedWal = lastArchivedWal;
+        copy.offersTls = offersTls;
+        copy.readOnly = readOnly;
+        copy.libcVersion = libcVersion;
+        copy.stalledStandbys = stalledStandbys;
+        copy.applyDelay = applyDelay;
+        copy.backlog = backlog;
+        copy.configuredAt = configuredAt;
+        copy.rehearsals = rehearsals;
+        copy.transitionalSettings = transitionalSettings;
+        copy.upgradeCheck = upgradeCheck;
+        copy.dcsVoter = dcsVoter;
+        return copy;
     }
 
-    /// Starts without any field.
+    /// Collects the observations from several sources. A field is null or empty until it is set.
     public static final class Builder {
-        private List<String> checked = List.of();
-        private @Nullable String synchronousCommit;
-        private @Nullable List<String> asynchronousCommit;
-        private @Nullable List<String> slotsAhead;
-        private List<String> slotsMissing = List.of();
-        private @Nullable String accessVersion;
-        private @Nullable Boolean archives;
-        private @Nullable String lastArchivedWal;
-        private @Nullable Boolean offersTls;
-        private @Nullable List<String> readOnly;
-        private @Nullable String libcVersion;
-        private List<String> stalledStandbys = List.of();
-        private @Nullable String applyDelay;
-        private @Nullable Backlog backlog;
-        private @Nullable String configuredAt;
-        private @Nullable Map<String, Map<Route, Rehearsed>> rehearsals;
-        private @Nullable String transitionalSettings;
-        private @Nullable String upgradeCheck;
-        private @Nullable Boolean dcsVoter;
+        public List<String> checked = List.of();
+        public @Nullable String synchronousCommit;
+        public @Nullable List<String> asynchronousCommit;
+        public @Nullable List<String> slotsAhead;
+        public List<String> slotsMissing = List.of();
+        public @Nullable String accessVersion;
+        public @Nullable Boolean archives;
+        public @Nullable String lastArchivedWal;
+        public @Nullable Boolean offersTls;
+        public @Nullable List<String> readOnly;
+        public @Nullable String libcVersion;
+        public List<String> stalledStandbys = List.of();
+        public @Nullable String applyDelay;
+        public @Nullable Backlog backlog;
+        public @Nullable String configuredAt;
+        public @Nullable Map<String, Map<Route, Rehearsed>> rehearsals;
+        public @Nullable String transitionalSettings;
+        public @Nullable String upgradeCheck;
+        public @Nullable Boolean dcsVoter;
 
         private Builder() {}
-
-        public Builder checked(List<String> value) {
-            checked = value;
-            return this;
-        }
-
-        public Builder synchronousCommit(@Nullable String value) {
-            synchronousCommit = value;
-            return this;
-        }
-
-        public Builder asynchronousCommit(@Nullable List<String> value) {
-            asynchronousCommit = value;
-            return this;
-        }
-
-        public Builder slotsAhead(@Nullable List<String> value) {
-            slotsAhead = value;
-            return this;
-        }
-
-        public Builder slotsMissing(List<String> value) {
-            slotsMissing = value;
-            return this;
-        }
-
-        public Builder accessVersion(@Nullable String value) {
-            accessVersion = value;
-            return this;
-        }
-
-        public Builder archives(@Nullable Boolean value) {
-            archives = value;
-            return this;
-        }
-
-        public Builder lastArchivedWal(@Nullable String value) {
-            lastArchivedWal = value;
-            return this;
-        }
-
-        public Builder offersTls(@Nullable Boolean value) {
-            offersTls = value;
-            return this;
-        }
-
-        public Builder readOnly(@Nullable List<String> value) {
-            readOnly = value;
-            return this;
-        }
-
-        public Builder libcVersion(@Nullable String value) {
-            libcVersion = value;
-            return this;
-        }
-
-        public Builder stalledStandbys(List<String> value) {
-            stalledStandbys = value;
-            return this;
-        }
-
-        public Builder applyDelay(@Nullable String value) {
-            applyDelay = value;
-            return this;
-        }
-
-        public Builder backlog(@Nullable Backlog value) {
-            backlog = value;
-            return this;
-        }
-
-        public Builder configuredAt(@Nullable String value) {
-            configuredAt = value;
-            return this;
-        }
-
-        public Builder rehearsals(@Nullable Map<String, Map<Route, Rehearsed>> value) {
-            rehearsals = value;
-            return this;
-        }
-
-        public Builder transitionalSettings(@Nullable String value) {
-            transitionalSettings = value;
-            return this;
-        }
-
-        public Builder upgradeCheck(@Nullable String value) {
-            upgradeCheck = value;
-            return this;
-        }
-
-        public Builder dcsVoter(@Nullable Boolean value) {
-            dcsVoter = value;
-            return this;
-        }
 
         public MemberObservations build() {
             return new MemberObservations(

@@ -128,6 +128,6 @@ final class LocaleCheck implements ServerCheck {
     /// The members must compare the version of the C library if PostgreSQL has recorded none.
     @Override
     public void addTo(MemberObservations.Builder observations) {
-        observations.libcVersion(libc);
+        observations.libcVersion = libc;
     }
 }

@@ -235,10 +235,13 @@ public final class Probes {
     /// Returns the results of the periodic checks of the running server.
     public MemberObservations observations() {
         RunningStateReader.Details details = stateReader.last();
-        return checks.observations(last.isPrimary() && !details.asynchronousDefaults()).toBuilder()
-                .backlog(replay.backlog())
-                .slotsAhead(stateReader.slotsAhead())
-                .slotsMissing(details.slotsMissing())
-                .build();
+        MemberObservations.Builder all =
+                checks
+                        .observations(last.isPrimary() && !details.asynchronousDefaults())
+                        .toBuilder();
+        all.backlog = replay.backlog();
+        all.slotsAhead = stateReader.slotsAhead();
+        all.slotsMissing = details.slotsMissing();
+        return all.build();
     }
 }

@@ -69,7 +69,7 @@ final class ReadOnlyCheck implements ServerCheck {
 
     @Override
     public void addTo(MemberObservations.Builder observations) {
-        observations.readOnly(published);
+        observations.readOnly = published;
     }
 
     /// Returns findings for server-wide defaults that do not come from the member's configuration.

@@ -286,7 +286,8 @@ public final class ServerChecks {
     /// @param noDefaults whether the last probe found no default that weakens `synchronous_commit`.
     ///   That result is then published even before the check for it has run
     public synchronized MemberObservations observations(boolean noDefaults) {
-        MemberObservations.Builder all = MemberObservations.builder().stalledStandbys(stalled);
+        MemberObservations.Builder all = MemberObservations.builder();
+        all.stalledStandbys = stalled;
         Set<String> completed = new LinkedHashSet<>();
         for (Entry entry : entries) {
             entry.check.addTo(all);
@@ -294,11 +295,12 @@ public final class ServerChecks {
                 completed.add(entry.check.id());
             }
         }
-        if (noDefaults && all.build().asynchronousCommit() == null) {
+        if (noDefaults && all.asynchronousCommit == null) {
             completed.add(MemberObservations.COMMIT_CHECK);
-            all.asynchronousCommit(List.of());
+            all.asynchronousCommit = List.of();
         }
-        return all.checked(List.copyOf(completed)).build();
+        all.checked = List.copyOf(completed);
+        return all.build();
     }
 
     /// Whether the standby was last seen with a `recovery_min_apply_delay`.

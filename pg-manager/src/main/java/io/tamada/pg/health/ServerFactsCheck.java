@@ -104,12 +104,11 @@ final class ServerFactsCheck implements ServerCheck {
     public void addTo(MemberObservations.Builder observations) {
         Result known = last;
         if (known != null) {
-            observations
-                    .archives(known.archives())
-                    .offersTls(known.offersTls())
-                    .applyDelay(known.applyDelay())
-                    .lastArchivedWal(known.lastArchived())
-                    .accessVersion(known.accessVersion());
+            observations.archives = known.archives();
+            observations.offersTls = known.offersTls();
+            observations.applyDelay = known.applyDelay();
+            observations.lastArchivedWal = known.lastArchived();
+            observations.accessVersion = known.accessVersion();
         }
     }
 

@@ -50,7 +50,7 @@ final class SynchronousCommitCheck implements ServerCheck {
 
     @Override
     public void addTo(MemberObservations.Builder observations) {
-        observations.asynchronousCommit(published);
+        observations.asynchronousCommit = published;
     }
 
     /// Returns the quoted names of the enabled subscriptions whose `synchronous_commit` is `off`.

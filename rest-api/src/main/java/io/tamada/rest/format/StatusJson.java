@@ -32,10 +32,7 @@ public final class StatusJson {
     private StatusJson() {}
 
     /// Returns the document as a tree, with keys in their published order.
-    static Map<String, @Nullable Object> of(HaStatus status, HostProgram program, long now) {
-        return of(status, program, now, true, List.of(), Map.of());
-    }
-
+    ///
     /// @param absent the members that have left and still have slots
     /// @param term see [OwnTerm]
     public static Map<String, @Nullable Object> of(
@@ -106,11 +103,11 @@ public final class StatusJson {
         }
         MemberObservations observed = program.observations();
         if (!observed.equals(MemberObservations.NONE)) {
+            MemberObservations.Builder all = observed.toBuilder();
             if (status.postgres() instanceof LocalPostgres.Primary primary) {
-                observed =
-                        observed.toBuilder().synchronousCommit(primary.synchronousCommit()).build();
+                all.synchronousCommit = primary.synchronousCommit();
             }
-            own.put(MemberReport.OBSERVED, observed.document());
+            own.put(MemberReport.OBSERVED, all.build().document());
         }
         doc.put("tamada", own);
         return doc;

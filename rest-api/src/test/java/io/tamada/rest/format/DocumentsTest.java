@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DocumentsTest {
@@ -65,7 +66,7 @@ class DocumentsTest {
                         null);
         String document =
                 Json.spaced(
-                        StatusJson.of(
+                        statusDocument(
                                 primary()
                                         .tags(Map.of("clonefrom", true))
                                         .postgres(primaryServer(List.of(sender)))
@@ -89,7 +90,7 @@ class DocumentsTest {
     void a_standby_reports_its_received_and_replayed_positions() {
         String document =
                 Json.spaced(
-                        StatusJson.of(
+                        statusDocument(
                                 replica()
                                         .config(Map.of("synchronous_mode", true, "pause", true))
                                         .sync(PG0, List.of(PG1))
@@ -131,7 +132,7 @@ class DocumentsTest {
     void without_a_running_server_only_the_role_is_reported() {
         String document =
                 Json.spaced(
-                        StatusJson.of(
+                        statusDocument(
                                 replica()
                                         .postgres(Statuses.stopped())
                                         .state(PostgresState.STOPPED)
@@ -161,10 +162,10 @@ class DocumentsTest {
                         return 7;
                     }
                 };
-        assertThat(StatusJson.of(primary().build(), busy, NOW))
+        assertThat(statusDocument(primary().build(), busy, NOW))
                 .containsEntry("logger_queue_size", 3)
                 .containsEntry("logger_records_lost", 7L);
-        assertThat(StatusJson.of(primary().build(), QUIET, NOW))
+        assertThat(statusDocument(primary().build(), QUIET, NOW))
                 .doesNotContainKeys("logger_queue_size", "logger_records_lost");
     }
 
@@ -172,7 +173,7 @@ class DocumentsTest {
     void peers_read_both_kinds_of_status_document() {
         String ours =
                 Json.spaced(
-                        StatusJson.of(
+                        statusDocument(
                                 replica()
                                         .tags(Map.of("failover_priority", 2L))
                                         .generation("12")
@@ -437,5 +438,10 @@ class DocumentsTest {
 
     private static String metrics(HaStatus status) {
         return MetricsText.of(status, null, null, 42, NOW).text();
+    }
+
+    private static Map<String, @Nullable Object> statusDocument(
+            HaStatus status, HostProgram program, long now) {
+        return StatusJson.of(status, program, now, true, List.of(), Map.of());
     }
 }
