@@ -583,7 +583,7 @@ class ArchitectureTest {
     @Test
     void observing_postgres_kills_nothing_and_performs_no_action() {
         List<CallGraph.Use> look = postgresCalls.from("PostgresManager.look");
-        assertThat(users(look, "SqlProbe.ask")).isNotEmpty();
+        assertThat(users(look, "SqlProbe.probe")).isNotEmpty();
         assertThat(users(look, KILL + "|Actions.perform|" + DELETE_TREE)).isEmpty();
     }
 

@@ -32,7 +32,7 @@ final class PartnerList {
                         section
                                 + ".partner_addrs is out of date: "
                                 + String.join(", and ", differences),
-                        "tamadactl, and any agent that has lost its Raft data, look for the DCS only at these addresses",
+                        "tamadactl, and any agent that has lost its DCS data, look for the DCS only at these addresses",
                         "set it to %s and reload, unless a host is being added or removed now"
                                 .formatted(without(voters, List.of(), own))));
     }
