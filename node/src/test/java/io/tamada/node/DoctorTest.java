@@ -170,9 +170,7 @@ class DoctorTest {
         fault(
                 "no DCS is configured",
                 practice -> practice.yaml = practice.yaml.replaceAll("shelf: .*\n", ""));
-        fault(
-                "a leader must have time for two renewal attempts",
-                edit("loop_wait: 10", "loop_wait: 20"));
+        fault("doesn't fit into ttl", edit("loop_wait: 10", "loop_wait: 20"));
         fault("2 is below", edit("ttl: 30", "ttl: 2"));
         fault(
                 "is set together with tags.nofailover",

@@ -53,9 +53,7 @@ public final class HealthCheck {
         found.addAll(causes(health));
         ClusterFacts cluster =
                 new ClusterFacts(facts, health.failover(), health.activity(), voters);
-        ClusterCheck.all().stream()
-                .filter(check -> !check.affectsVerdict())
-                .flatMap(check -> check.run(cluster).stream())
+        ClusterCheck.risks().run(cluster).stream()
                 .filter(finding -> !isReason(finding, health))
                 .forEach(finding -> found.add(verdict(finding)));
         for (MemberStatus member : view.members()) {

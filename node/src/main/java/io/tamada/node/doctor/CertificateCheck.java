@@ -31,10 +31,7 @@ final class CertificateCheck implements Check {
 
     @Override
     public List<Finding> examine(DiagnosticContext context) {
-        return read(context.local()).findings(context.time().wall());
-    }
-
-    private CertificateExpiry read(LocalConfiguration local) {
+        LocalConfiguration local = context.local();
         CertificateExpiry all = new CertificateExpiry();
         Map<Path, List<X509Certificate>> authorities = new LinkedHashMap<>();
         boolean https =
@@ -58,7 +55,7 @@ final class CertificateCheck implements Check {
             }
         }
         authorities.forEach((file, bundle) -> all.addAuthorities(file.toString(), bundle));
-        return all;
+        return all.findings(context.time().wall());
     }
 
     /// Reads the certificates in a file, or returns the previous ones if the file is unusable or

@@ -11,11 +11,7 @@ final class ConfigurationCheck implements Check {
 
     @Override
     public List<Finding> examine(DiagnosticContext context) {
-        return explained(context.findings());
-    }
-
-    static List<Finding> explained(List<Diagnostic> findings) {
-        return findings.stream().map(ConfigurationCheck::explained).toList();
+        return context.findings().stream().map(ConfigurationCheck::explained).toList();
     }
 
     static Finding explained(Diagnostic finding) {
@@ -35,12 +31,7 @@ final class ConfigurationCheck implements Check {
         return switch (finding.severity()) {
             case REFUSED -> "the agent does not start with this configuration";
             case INVALID -> "the agent starts, but does not behave as configured";
-            case NOTICE ->
-                    switch (finding.path()) {
-                        case "bootstrap.dcs" ->
-                                "the agent adjusts such a value; for example, a leader must have time for two renewal attempts before its lease expires";
-                        default -> "the setting may not have the intended effect";
-                    };
+            case NOTICE -> "the setting may not have the intended effect";
         };
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.ha.model.Finding;
+import io.tamada.pg.os.Mounts;
 import io.tamada.pg.rewind.Rejoin;
 import io.tamada.pg.settings.ServerSettings;
 import java.nio.file.Files;
@@ -32,15 +33,11 @@ public final class DataDirectoryCheck implements Check {
     /// Returns why this user can neither use nor create the directory, with the remedy.
     public static Optional<String> accessProblem(Path directory) {
         String user = "user '" + System.getProperty("user.name", "?") + "'";
-        Path nearest = directory;
-        while (nearest != null && !Files.exists(nearest)) {
-            nearest = nearest.getParent();
-        }
-        if (nearest == null
-                || (Files.isDirectory(nearest)
-                        && Files.isReadable(nearest)
-                        && Files.isWritable(nearest)
-                        && Files.isExecutable(nearest))) {
+        Path nearest = Mounts.nearestExisting(directory);
+        if (Files.isDirectory(nearest)
+                && Files.isReadable(nearest)
+                && Files.isWritable(nearest)
+                && Files.isExecutable(nearest)) {
             return Optional.empty();
         }
         if (!nearest.equals(directory)) {

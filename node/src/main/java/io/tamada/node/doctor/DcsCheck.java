@@ -22,12 +22,12 @@ record DcsCheck(DcsProbe probe) implements Check {
         switch (probe.result()) {
             case ReadResult.Unknown(String problem) -> reportUnreachable(context, problem, found);
             case ReadResult.Seen(ClusterView view) -> {
-                probe.causes().stream()
-                        .filter(cause -> cause.code().equals(AccessDenial.CODE))
-                        .forEach(cause ->
-                                found.add(
-                                        Topic.STORE.problem(
-                                                cause.message(), CONSEQUENCE, cause.remedy())));
+                for (Finding cause : probe.causes()) {
+                    if (cause.code().equals(AccessDenial.CODE)) {
+                        found.add(
+                                Topic.STORE.problem(cause.message(), CONSEQUENCE, cause.remedy()));
+                    }
+                }
                 found.addAll(ignoredKeys(view));
                 PartnerList.check(
                                 context.local().dcsSection(),

@@ -132,26 +132,17 @@ public record DiagnosticContext(
     /// Returns the other members' hosts from the DCS, else from the section of the embedded DCS.
     Set<String> otherHosts() {
         Set<String> hosts = new LinkedHashSet<>();
-        ClusterView seen = view;
-        if (seen != null) {
-            seen.members()
-                    .values()
-                    .forEach(member -> {
-                        ServerAddress server = address(member);
-                        if (server != null && !member.name().equals(local.name())) {
-                            hosts.addAll(server.hosts());
-                        }
-                    });
+        for (MemberStatus member : (view == null ? ClusterView.EMPTY : view).members().values()) {
+            ServerAddress server = address(member);
+            if (server != null && !member.name().equals(local.name())) {
+                hosts.addAll(server.hosts());
+            }
         }
-        return hosts.isEmpty() ? partnerHosts() : hosts;
-    }
-
-    /// Returns the hosts in the section of the embedded DCS.
-    private Set<String> partnerHosts() {
-        Set<String> hosts = new LinkedHashSet<>();
-        local.dcsPeers()
-                .forEach(partner ->
-                        HostPort.parse(partner, 0).ifPresent(p -> hosts.addAll(p.hosts())));
+        if (hosts.isEmpty()) {
+            for (String partner : local.dcsPeers()) {
+                HostPort.parse(partner, 0).ifPresent(parsed -> hosts.addAll(parsed.hosts()));
+            }
+        }
         return hosts;
     }
 

@@ -9,6 +9,7 @@ import io.tamada.ha.time.SystemTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The list of a member's checks. `tamada doctor` runs it once, and the agent runs those that are
 /// [due][Check#due]. The checks of a running server are listed in
@@ -89,8 +90,9 @@ public final class Doctor {
 
     /// Returns the findings for a configuration that is too broken for the other checks to run.
     public static List<Finding> refused(LocalConfiguration local) {
-        List<Finding> found = new ArrayList<>(ConfigurationCheck.explained(local.findings()));
-        found.addAll(SecretsCheck.readableFiles(local));
-        return found;
+        return Stream.concat(
+                        local.findings().stream().map(ConfigurationCheck::explained),
+                        SecretsCheck.readableFiles(local).stream())
+                .toList();
     }
 }

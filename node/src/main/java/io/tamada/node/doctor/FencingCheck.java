@@ -3,6 +3,7 @@ package io.tamada.node.doctor;
 import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.keys.AgentKeys;
+import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.LeaseMargins;
@@ -128,7 +129,6 @@ public final class FencingCheck implements Check {
     }
 
     private static void checkLeaseGuard(DiagnosticContext context, List<Finding> found) {
-
         String failure = guardFailure(context.local(), context.guard());
         if (failure == null) {
             return;
@@ -141,16 +141,16 @@ public final class FencingCheck implements Check {
         String what = "the lease guard cannot be started: " + failure;
         String remedy =
                 "use a build for this architecture, put lease-guard on the PATH, or set -Dtamada.native.dir to a directory that is not mounted noexec";
-        found.add(
-                guardMode(context.local()) == LeaseGuard.Mode.REQUIRED
-                        ? Topic.LEASE_GUARD.problem(
-                                what,
-                                "with lease_guard: required this member never becomes the leader",
-                                remedy)
-                        : Topic.LEASE_GUARD.warning(
-                                what,
-                                "if the agent is killed or frozen, only a watchdog prevents split-brain",
-                                remedy));
+        boolean required = guardMode(context.local()) == LeaseGuard.Mode.REQUIRED;
+        String why =
+                required
+                        ? "with lease_guard: required this member never becomes the leader"
+                        : "if the agent is killed or frozen, only a watchdog prevents split-brain";
+        found.add(Topic.LEASE_GUARD.finding(severity(required), "", what, why, remedy));
+    }
+
+    private static Severity severity(boolean required) {
+        return required ? Severity.CRITICAL : Severity.WARNING;
     }
 
     private static void checkDevice(
@@ -171,16 +171,11 @@ public final class FencingCheck implements Check {
                 deviceExists
                         ? "grant this user write access with a udev rule"
                         : "load a driver (modprobe softdog), specify another device, or set watchdog.mode: off";
-        found.add(
+        String why =
                 required
-                        ? Topic.WATCHDOG.problem(
-                                what,
-                                "with watchdog.mode: required this member never becomes the leader",
-                                remedy)
-                        : Topic.WATCHDOG.warning(
-                                what,
-                                "the member runs without a watchdog, so a hung host is not reset",
-                                remedy));
+                        ? "with watchdog.mode: required this member never becomes the leader"
+                        : "the member runs without a watchdog, so a hung host is not reset";
+        found.add(Topic.WATCHDOG.finding(severity(required), "", what, why, remedy));
     }
 
     private static void checkSafetyMargin(DiagnosticContext context, List<Finding> found) {

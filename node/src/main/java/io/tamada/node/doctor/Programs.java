@@ -21,10 +21,6 @@ public final class Programs {
     private final ConfigDocument local;
     private final String searchPath;
 
-    Programs(DiagnosticContext context) {
-        this(context.local(), context.environment());
-    }
-
     /// @param environment the process environment
     public Programs(LocalConfiguration local, Map<String, String> environment) {
         this.local = local.document();

@@ -30,8 +30,9 @@ public final class ProgramsCheck implements Check {
     @Override
     public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
         List<Finding> found = new ArrayList<>();
-        checkVersions(context, found);
-        checkCommands(context, found);
+        Programs programs = new Programs(context.local(), context.environment());
+        checkVersions(context, programs, found);
+        checkCommands(context.postgresql(), programs, found);
         return found;
     }
 
@@ -73,9 +74,9 @@ public final class ProgramsCheck implements Check {
                                                 : "'" + programs.directory() + "'")));
     }
 
-    private static void checkVersions(DiagnosticContext context, List<Finding> found)
+    private static void checkVersions(
+            DiagnosticContext context, Programs programs, List<Finding> found)
             throws InterruptedException {
-        Programs programs = new Programs(context);
         Path server = programs.find("postgres");
         if (server == null) {
             return;
@@ -133,9 +134,8 @@ public final class ProgramsCheck implements Check {
         }
     }
 
-    private static void checkCommands(DiagnosticContext context, List<Finding> found) {
-        ConfigDocument postgresql = context.postgresql();
-        Programs programs = new Programs(context);
+    private static void checkCommands(
+            ConfigDocument postgresql, Programs programs, List<Finding> found) {
         if (postgresql.at("callbacks") instanceof Map<?, ?> callbacks) {
             callbacks.forEach((event, command) ->
                     checkCommand(programs, "callbacks." + event, command, found));

@@ -14,7 +14,9 @@ import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// Checks that the configured roles can log in to the running servers and have the required
 /// privileges, and runs the agent's [ServerChecks] once.
@@ -30,144 +32,123 @@ final class ServerCheck implements Check {
     @Override
     public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
         ServerSettings settings = context.settings();
-        return settings == null ? List.of() : new CheckRun(context, settings).run();
-    }
-
-    private static final class CheckRun {
-        private final DiagnosticContext context;
-        private final ServerSettings settings;
-        private final LoginRehearsal logins;
-        private final List<Finding> found = new ArrayList<>();
-
-        /// A refused password is not tried again, because repeated failures can lock the account.
-        private boolean replicationPasswordRefused;
-
-        CheckRun(DiagnosticContext context, ServerSettings settings) {
-            this.context = context;
-            this.settings = settings;
-            logins = new LoginRehearsal(settings);
-        }
-
-        List<Finding> run() throws InterruptedException {
-            ClusterView view = context.view();
-            MemberStatus leader = view == null ? null : view.leaderMember();
-            ServerAddress upstream = DiagnosticContext.address(leader);
-            if (leader != null
-                    && upstream != null
-                    && !leader.name().equals(context.local().name())) {
-                checkReplicationLogin(upstream, "the leader " + leader.name());
-            }
-            if (context.isServerRunning()) {
-                checkLocalServer();
-            }
+        List<Finding> found = new ArrayList<>();
+        if (settings == null) {
             return found;
         }
-
-        private void checkLocalServer() throws InterruptedException {
-            ServerAddress address = logins.localAddress();
-            String user = settings.superuser.usernameOrSystemUser();
-            try (PersistentSession sql =
-                    new PersistentSession(_ -> logins.connectAsSuperuser(address))) {
-                if (!"on".equals(sql.one(LOGIN_TIMEOUT, "SHOW is_superuser"))) {
-                    found.add(
-                            Topic.SERVER.problem(
-                                    "user " + user + " is not a superuser",
-                                    "the agent cannot promote the server, read files for pg_rewind or change settings",
-                                    "ALTER ROLE " + user + " SUPERUSER"));
-                    return;
-                }
-                checkOwnReplicationLogin();
-                if (settings.repair.useRewind() && !"t".equals(sql.one(REWINDABLE))) {
-                    found.add(
-                            Topic.REWIND.warning(
-                                    "pg_rewind requires full_page_writes, and either wal_log_hints or data checksums",
-                                    "without them, a former primary must be reinitialized",
-                                    "set full_page_writes and wal_log_hints to on, and restart PostgreSQL"));
-                }
-                ServerChecks.Report report =
-                        ServerChecks.once(settings, sql, context.time().wall());
-                found.addAll(report.findings());
-                if (Boolean.FALSE.equals(report.observations().archives())) {
-                    found.add(
-                            Topic.ARCHIVE.finding(
-                                    Severity.NOTE,
-                                    "",
-                                    "WAL is not archived",
-                                    "a mistake such as DROP TABLE is replicated to all standbys, and point-in-time recovery needs a WAL archive",
-                                    "set archive_mode and archive_command (see docs/backups.md), unless pg_receivewal already saves the WAL"));
-                }
-            } catch (SQLException e) {
-                String server = "PostgreSQL at " + address.urlForm();
-                found.add(
-                        logins.libpqAdmitsSuperuser(address, e)
-                                ? Topic.SERVER.problem(
-                                        "psql can log in to "
-                                                + server
-                                                + ", but the agent's JDBC driver cannot: "
-                                                + Sql.problem(e),
-                                        "the agent cannot monitor or manage its server, although Patroni can",
-                                        "set postgresql.use_unix_socket with a local peer entry in pg_hba, or put a password or a PEM key into postgresql.authentication.superuser")
-                                : refused(
-                                        server,
-                                        user,
-                                        "",
-                                        e,
-                                        "the agent cannot monitor or manage its server"));
-            }
+        LoginRehearsal logins = new LoginRehearsal(settings);
+        Map<String, ServerAddress> upstreams = new LinkedHashMap<>();
+        ClusterView view = context.view();
+        MemberStatus leader = view == null ? null : view.leaderMember();
+        ServerAddress address = DiagnosticContext.address(leader);
+        if (leader != null && address != null && !leader.name().equals(context.local().name())) {
+            upstreams.put("the leader " + leader.name(), address);
         }
-
-        private void checkOwnReplicationLogin() {
+        if (context.isServerRunning() && checkLocalServer(context, logins, found)) {
             String given = context.text("postgresql", "connect_address");
-            ServerAddress published =
+            ServerAddress own =
                     given == null
                             ? logins.localTcpAddress()
                             : ServerAddress.parse("postgresql.connect_address", given);
-            // Skip the test if the name resolves to a loopback address only on this host, because a
-            // standby would connect from another address.
-            if (HostNames.hiddenLoopback(published.host()).isEmpty()
-                    || HostNames.isSingleHost(published.host(), context.otherHosts())) {
-                checkReplicationLogin(published, "PostgreSQL at " + published.urlForm());
+            // Skip a name that resolves to a loopback address only on this host, because a standby
+            // would connect from another address.
+            if (HostNames.hiddenLoopback(own.host()).isEmpty()
+                    || HostNames.isSingleHost(own.host(), context.otherHosts())) {
+                upstreams.put("PostgreSQL at " + own.urlForm(), own);
             }
         }
+        checkReplicationLogins(logins, upstreams, found);
+        return found;
+    }
 
-        private void checkReplicationLogin(ServerAddress address, String server) {
-            if (replicationPasswordRefused) {
-                return;
+    /// @return whether the agent can log in as a superuser
+    private static boolean checkLocalServer(
+            DiagnosticContext context, LoginRehearsal logins, List<Finding> found)
+            throws InterruptedException {
+        ServerSettings settings = logins.settings();
+        ServerAddress address = logins.localAddress();
+        String user = settings.superuser.usernameOrSystemUser();
+        try (PersistentSession sql =
+                new PersistentSession(_ -> logins.connectAsSuperuser(address))) {
+            if (!"on".equals(sql.one(LOGIN_TIMEOUT, "SHOW is_superuser"))) {
+                found.add(
+                        Topic.SERVER.problem(
+                                "user " + user + " is not a superuser",
+                                "the agent cannot promote the server, read files for pg_rewind or change settings",
+                                "ALTER ROLE " + user + " SUPERUSER"));
+                return false;
             }
+            if (settings.repair.useRewind() && !"t".equals(sql.one(REWINDABLE))) {
+                found.add(
+                        Topic.REWIND.warning(
+                                "pg_rewind requires full_page_writes, and either wal_log_hints or data checksums",
+                                "without them, a former primary must be reinitialized",
+                                "set full_page_writes and wal_log_hints to on, and restart PostgreSQL"));
+            }
+            ServerChecks.Report report = ServerChecks.once(settings, sql, context.time().wall());
+            found.addAll(report.findings());
+            if (Boolean.FALSE.equals(report.observations().archives())) {
+                found.add(
+                        Topic.ARCHIVE.finding(
+                                Severity.NOTE,
+                                "",
+                                "WAL is not archived",
+                                "a mistake such as DROP TABLE is replicated to all standbys, and point-in-time recovery needs a WAL archive",
+                                "set archive_mode and archive_command (see docs/backups.md), unless pg_receivewal already saves the WAL"));
+            }
+            return true;
+        } catch (SQLException e) {
+            String server = "PostgreSQL at " + address.urlForm();
+            found.add(
+                    logins.libpqAdmitsSuperuser(address, e)
+                            ? Topic.SERVER.problem(
+                                    "psql can log in to "
+                                            + server
+                                            + ", but the agent's JDBC driver cannot: "
+                                            + Sql.problem(e),
+                                    "the agent cannot monitor or manage its server, although Patroni can",
+                                    "set postgresql.use_unix_socket with a local peer entry in pg_hba, or put a password or a PEM key into postgresql.authentication.superuser")
+                            : refused(
+                                    server,
+                                    user,
+                                    e,
+                                    "the agent cannot monitor or manage its server"));
+            return false;
+        }
+    }
+
+    /// Stops at a refused password, because repeated failures can lock the account.
+    ///
+    /// @param servers the addresses by the names for the messages
+    private static void checkReplicationLogins(
+            LoginRehearsal logins, Map<String, ServerAddress> servers, List<Finding> found) {
+        String user = logins.settings().replication.usernameOrSystemUser() + " (for replication)";
+        for (Map.Entry<String, ServerAddress> server : servers.entrySet()) {
             try {
-                logins.tryReplicationLogin(address);
+                logins.tryReplicationLogin(server.getValue());
             } catch (SQLException e) {
-                replicationPasswordRefused = Sql.isPasswordRefused(e);
                 found.add(
                         refused(
-                                server,
-                                settings.replication.usernameOrSystemUser(),
-                                " (for replication)",
+                                server.getKey(),
+                                user,
                                 e,
                                 "a standby cannot replicate from this server"));
+                if (Sql.isPasswordRefused(e)) {
+                    return;
+                }
             }
         }
     }
 
-    private static Finding refused(
-            String server, String user, String purpose, SQLException e, String why) {
+    private static Finding refused(String server, String user, SQLException e, String why) {
         return Topic.SERVER.problem(
-                "cannot connect to "
-                        + server
-                        + " as user "
-                        + user
-                        + purpose
-                        + ": "
-                        + Sql.problem(e),
+                "cannot connect to %s as user %s: %s".formatted(server, user, Sql.problem(e)),
                 why,
                 switch (String.valueOf(e.getSQLState())) {
                     case "28P01" ->
-                            "correct the password in the configuration, or in PostgreSQL (ALTER ROLE "
-                                    + user
-                                    + " PASSWORD ...), and check that the role exists";
+                            "correct the password in the configuration, or in PostgreSQL with ALTER ROLE, and check that the role exists";
                     case "28000", "08004", "42501" ->
                             "add an entry to pg_hba.conf (postgresql.pg_hba in the configuration), give the role the attribute LOGIN (and REPLICATION for replication), or correct its password, which PGPASSWORD can also set";
-
                     case "53300" -> "increase max_connections or max_wal_senders on that server";
                     default -> "check that the server is running and reachable from this host";
                 });

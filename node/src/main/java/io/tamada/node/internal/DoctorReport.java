@@ -76,9 +76,4 @@ public final class DoctorReport {
     private static String level(Finding found) {
         return found.isCritical() ? "problem" : found.severity().text();
     }
-
-    @Override
-    public String toString() {
-        return "DoctorReport[problems=%d, warnings=%d]".formatted(problems(), warnings());
-    }
 }

@@ -136,7 +136,6 @@ public record ClusterHealth(
         }
         Map<Reason, Finding> checked = new LinkedHashMap<>();
         ClusterCheck.all().stream()
-                .filter(ClusterCheck::affectsVerdict)
                 .flatMap(check -> check.run(cluster).stream())
                 .forEach(finding -> checked.put(reason(finding), finding));
         RootCauses causes =

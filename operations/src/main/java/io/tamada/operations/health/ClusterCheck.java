@@ -9,7 +9,7 @@ import java.util.List;
 /// `streaming`, so the messages avoid them.
 public interface ClusterCheck {
 
-    /// Returns every check of a cluster.
+    /// Returns the checks of the verdict: a cluster with one of their findings is not healthy.
     static List<ClusterCheck> all() {
         return List.of(
                 new LeaderCheck(),
@@ -17,16 +17,15 @@ public interface ClusterCheck {
                 new MembersCheck(),
                 new StandbyCheck(),
                 RehearsedRoutes::findings,
-                new FailoverCheck(),
-                new RiskCheck());
+                new FailoverCheck());
+    }
+
+    /// Returns the check of the risks that leave a cluster healthy, which only `doctor` runs.
+    static ClusterCheck risks() {
+        return new RiskCheck();
     }
 
     /// Runs the check. The subject of each finding is a member's name, or empty for the whole
     /// cluster.
     List<Finding> run(ClusterFacts cluster);
-
-    /// Whether a cluster with such a finding is not healthy. Only `doctor` runs the other checks.
-    default boolean affectsVerdict() {
-        return true;
-    }
 }

@@ -22,11 +22,6 @@ final class RiskCheck implements ClusterCheck {
             "finish the change on all members as docs/security.md describes";
 
     @Override
-    public boolean affectsVerdict() {
-        return false;
-    }
-
-    @Override
     public List<Finding> run(ClusterFacts cluster) {
         HealthFacts facts = cluster.facts();
         List<Finding> found = new ArrayList<>();
