@@ -36,11 +36,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -449,20 +447,40 @@ public final class Configuration implements AutoCloseable {
         }
     }
 
-    /// Requests a rewrite if the parameters that are pending a restart have changed. `ALTER SYSTEM`
-    /// followed by a reload can cause that without the agent.
-    private void recheckPending() {
+    /// Publishes the parameters that are pending a restart, because `ALTER SYSTEM` can change them
+    /// without the agent. It leaves the configuration files alone, which an operator may have
+    /// edited in an emergency.
+    private void recheckPending() throws InterruptedException {
         String loaded = loadedAt;
         try {
-            Set<String> published = new HashSet<>(state.pendingRestart().reasons().keySet());
-            published.removeAll(RecoverySettings.NAMES);
-            if (!published.equals(differingParameters().reasons().keySet())) {
-                rewriteSoon();
+            if (!readPending().equals(state.pendingRestart())) {
+                // Read again under the lock, so that the result of a newer rewrite or start is not
+                // replaced.
+                try (ConfigEdit _ = edit()) {
+                    recordPending(readPending());
+                }
+                changed.run();
             }
             comparedAt = loaded;
         } catch (SQLException e) {
             // The next check tries again.
         }
+    }
+
+    /// Returns the differing parameters, and the recovery settings that the last rewrite found
+    /// pending.
+    private PendingRestart readPending() throws SQLException {
+        Map<String, PendingRestart.Change> reasons =
+                new TreeMap<>(state.pendingRestart().reasons());
+        reasons.keySet().retainAll(RecoverySettings.NAMES);
+        reasons.putAll(differingParameters().reasons());
+        return new PendingRestart(reasons);
+    }
+
+    private void recordPending(PendingRestart pending) throws InterruptedException {
+        state.recordPendingRestart(pending);
+        lastGood.recordRunning(pending);
+        restart.check();
     }
 
     /// Returns the parameters whose running value differs from the wanted one.
@@ -525,10 +543,7 @@ public final class Configuration implements AutoCloseable {
             if (recovery != null && role.upstream() != null) {
                 reasons.putAll(running.pending(recovery).reasons());
             }
-            PendingRestart pending = new PendingRestart(reasons);
-            state.recordPendingRestart(pending);
-            lastGood.recordRunning(pending);
-            restart.check();
+            recordPending(new PendingRestart(reasons));
             boolean _ = rewrites.observed(FILES, null);
             return OrderResult.DONE;
         } catch (IOException e) {

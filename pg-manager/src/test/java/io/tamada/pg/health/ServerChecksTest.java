@@ -32,7 +32,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -144,14 +143,6 @@ class ServerChecksTest extends ServerFixture {
         // line.
         server.sql("ALTER SYSTEM SET temp_buffers = '16384kB'");
         server.sql("ALTER SYSTEM SET max_files_per_process = 500");
-        server.sql("SELECT pg_reload_conf()");
-        // The agent writes its files again when it finds this, which would undo the edits below.
-        server.await(
-                "a pending restart",
-                seen ->
-                        Optional.ofNullable(seen.running())
-                                .filter(running -> running.pendingRestart().isPending())
-                                .isPresent());
         server.sql("ALTER SYSTEM SET work_mem = '9MB'");
         append(instance.files.hba(), "hostssl all all 10.0.0.0/8 md5\n");
         server.sql("SELECT pg_reload_conf()");

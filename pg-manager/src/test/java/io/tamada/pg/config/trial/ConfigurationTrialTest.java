@@ -346,6 +346,24 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
+    void a_restart_that_alter_system_makes_pending_keeps_a_manual_edit() throws IOException {
+        TestServer one = running(Map.of());
+        Path hba = one.data().resolve("pg_hba.conf");
+        String banned = "host all intruder all reject\n" + Files.readString(hba);
+        Files.writeString(hba, banned);
+
+        one.sql("ALTER SYSTEM SET max_files_per_process = 500");
+        one.sql("SELECT pg_reload_conf()");
+        TestServer.awaitTrue("a pending restart", () -> !pending(one).isEmpty());
+        assertThat(pending(one)).containsExactly("max_files_per_process");
+        assertThat(hba).hasContent(banned);
+
+        one.sql("ALTER SYSTEM RESET max_files_per_process");
+        TestServer.awaitTrue("the end of the pending restart", () -> pending(one).isEmpty());
+        assertThat(hba).hasContent(banned);
+    }
+
+    @Test
     @Tag("full")
     void a_restart_is_no_longer_pending_when_the_change_is_taken_back() {
         TestServer one = running(Map.of());
