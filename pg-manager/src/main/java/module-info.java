@@ -22,6 +22,10 @@ module io.tamada.pg {
             io.tamada.node;
     exports io.tamada.pg.format to
             io.tamada.node;
+    exports io.tamada.pg.data to
+            io.tamada.node;
+    exports io.tamada.pg.config.trial to
+            io.tamada.node;
     exports io.tamada.pg.hba to
             io.tamada.node;
     exports io.tamada.pg.source to

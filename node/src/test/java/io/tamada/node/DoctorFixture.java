@@ -17,6 +17,8 @@ import io.tamada.testkit.internal.FreePorts;
 import io.tamada.testkit.internal.ManualTime;
 import io.tamada.testkit.internal.ShelfProvider;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.CRC32C;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,9 @@ final class DoctorFixture implements GuardTrial {
 
     static final String SYSTEM_ID = "7300000000000000001";
     static final Instant TODAY = Instant.parse("2030-01-01T12:00:00Z");
+
+    /// The length of the control file's fields, which the checksum follows.
+    private static final int CONTROL_BYTES = 288;
 
     final Path home;
     final Path programs;
@@ -109,7 +115,12 @@ final class DoctorFixture implements GuardTrial {
         Files.createDirectories(data.resolve("pg_wal"));
         Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));
         Files.writeString(data.resolve("PG_VERSION"), "15\n");
-        Files.writeString(data.resolve("global/pg_control"), "x");
+        ByteBuffer control = ByteBuffer.allocate(512).order(ByteOrder.nativeOrder());
+        control.putLong(Long.parseLong(SYSTEM_ID));
+        CRC32C checksum = new CRC32C();
+        checksum.update(control.array(), 0, CONTROL_BYTES);
+        control.putInt(CONTROL_BYTES, (int) checksum.getValue());
+        Files.write(data.resolve("global/pg_control"), control.array());
     }
 
     /// A cluster with another member, reached where nobody asks it.

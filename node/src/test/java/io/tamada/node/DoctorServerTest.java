@@ -1,12 +1,15 @@
 package io.tamada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.pg.os.Mounts;
 import io.tamada.testkit.internal.FreePorts;
 import io.tamada.testkit.internal.PlainServer;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,6 +83,23 @@ class DoctorServerTest {
             long before = refusals();
             names(own(server), "as user postgres:", "correct the password");
             assertThat(refusals() - before).as("failed logins").isEqualTo(1);
+        }
+    }
+
+    @Test
+    void a_leader_that_does_not_fit_on_the_disk_is_named() throws Exception {
+        assumeTrue(
+                Mounts.missingBytes(directory, Long.MAX_VALUE) > 0,
+                "the file system may compress data");
+        try (PlainServer server = PlainServer.start(directory, FreePorts.next(), "")) {
+            server.query("CREATE ROLE repl LOGIN REPLICATION");
+            // A sparse file takes no space.
+            try (RandomAccessFile table =
+                    new RandomAccessFile(server.data.resolve("base/1/99999").toFile(), "rw")) {
+                table.setLength(2 * Files.getFileStore(directory).getUsableSpace());
+            }
+
+            names(leader(server), "too little free space to clone the leader", "free at least");
         }
     }
 

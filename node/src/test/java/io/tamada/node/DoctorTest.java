@@ -3,10 +3,12 @@ package io.tamada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.ReadResult;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Revision;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Versioned;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.FreePorts;
@@ -76,6 +78,16 @@ class DoctorTest {
     }
 
     @Test
+    void a_member_that_will_be_cloned_is_not_judged_by_its_bootstrap_section() throws IOException {
+        DoctorFixture practice = new DoctorFixture(directory.resolve("clone"));
+        practice.edit("  initdb:", "  post_bootstrap: /none/such\n  initdb:");
+        practice.yaml = practice.yaml.replaceFirst("(?s)  pg_hba:.*?(?=  authentication:)", "");
+        practice.shows(practice.cluster());
+
+        assertThat(practice.examine()).isEmpty();
+    }
+
+    @Test
     void a_command_is_split_as_the_agent_splits_it() throws IOException {
         DoctorFixture practice = new DoctorFixture(directory.resolve("quoted"));
         practice.script("on start.sh", "true\n");
@@ -129,7 +141,7 @@ class DoctorTest {
         store();
         certificates();
 
-        assertThat(seeds).hasSizeGreaterThanOrEqualTo(40);
+        assertThat(seeds).hasSizeGreaterThanOrEqualTo(60);
         assertEachFaultIsNamed();
     }
 
@@ -184,6 +196,24 @@ class DoctorTest {
                                         "connect_address: 127.0.0.1"));
         fault("replace the placeholder", edit("username: repl", "username: '#FIXME'"));
         fault("'perhaps' is invalid", edit("  pgpass:", "  use_unix_socket: perhaps\n  pgpass:"));
+        fault(
+                "max_wal_senders is 3, but the standbys and a base backup need 4",
+                practice -> {
+                    practice.edit("{max_connections: 100}", "{max_wal_senders: 3}");
+                    practice.shows(withStandbys(practice, 2));
+                });
+        fault(
+                "max_replication_slots is 4",
+                practice -> {
+                    practice.edit("{max_connections: 100}", "{max_replication_slots: 4}");
+                    practice.shows(withStandbys(practice, 5));
+                });
+        fault("is empty", edit("password: open-sesame-repl", "password: ''"));
+        fault(
+                "a change is not finished",
+                edit(
+                        "restapi:\n",
+                        "restapi:\n  authentication: {username: a, password: open-sesame-1, alternate_password: open-sesame-2}\n"));
         fault("bootstrap.own.command is not set", edit("  initdb:", "  method: own\n  initdb:"));
         fault(
                 "TAMADA_SCOPE is set",
@@ -193,7 +223,16 @@ class DoctorTest {
                 p -> p.environment.put("PATRONI_RESTAPI_LISTN", "x"));
     }
 
+    private static ClusterView.Builder withStandbys(DoctorFixture practice, int count) {
+        ClusterView.Builder view = practice.cluster();
+        for (int i = 1; i < count; i++) {
+            view = view.member(MemberStatus.builder(MemberName.of("more" + i)).build());
+        }
+        return view;
+    }
+
     private void machine() {
+        fault("pgpass is not writable", p -> Files.createDirectory(p.home.resolve("pgpass")));
         fault(
                 "is not an address of this host",
                 p -> p.yaml = p.yaml.replaceFirst("listen: 127.0.0.2", "listen: 192.0.2.77"));
@@ -228,6 +267,13 @@ class DoctorTest {
 
     private void programs() {
         fault("PostgreSQL executables initdb", p -> Files.delete(p.programs.resolve("initdb")));
+        fault("pg_rewind was not found", p -> Files.delete(p.programs.resolve("pg_rewind")));
+        fault(
+                "bootstrap.post_bootstrap: '/none/such' was not found",
+                edit("  initdb:", "  post_bootstrap: /none/such\n  initdb:"));
+        fault(
+                "bootstrap.own.command: '/none/such' was not found",
+                edit("  initdb:", "  method: own\n  own: {command: /none/such}\n  initdb:"));
         fault("pg_rewind is version 14", p -> p.program("pg_rewind", "14.9"));
         fault("pg_basebackup is version 16", p -> p.program("pg_basebackup", "16.1"));
         fault("postgres is PostgreSQL 99", p -> p.program("postgres", "99.1"));
@@ -247,21 +293,58 @@ class DoctorTest {
 
     private void dataDirectory() {
         fault("is a file", p -> Files.createFile(p.data));
+        fault("is not a directory", p -> Files.createSymbolicLink(p.data, p.home.resolve("gone")));
+        fault(
+                "such as holiday.jpg",
+                p -> Files.createFile(Files.createDirectory(p.data).resolve("holiday.jpg")));
+        fault("no global/pg_control", data(p -> Files.delete(p.data.resolve("global/pg_control"))));
+        fault(
+                "pg_control is damaged",
+                data(p -> Files.writeString(p.data.resolve("global/pg_control"), "x".repeat(512))));
+        fault("pg_wal is missing", data(p -> Files.delete(p.data.resolve("pg_wal"))));
+        fault(
+                "belongs to a different cluster",
+                data(p -> p.shows(p.cluster().initialized(new SystemId("7399999999999999999")))));
+        fault(
+                "this member has no bootstrap section",
+                p -> p.yaml = p.yaml.replaceAll("(?s)bootstrap:.*?\npostgresql:", "postgresql:"));
+        fault(
+                "custom_conf: '/none/such' is not readable",
+                edit("  pgpass:", "  custom_conf: /none/such\n  pgpass:"));
         fault(
                 "was initialized by PostgreSQL 14",
                 data(p -> Files.writeString(p.data.resolve("PG_VERSION"), "14\n")));
     }
 
     private void access() {
+        String streaming = "  - host replication repl 127.0.0.0/8 scram-sha-256\n";
+        fault("postgresql.pg_hba: it would lock out replication", edit(streaming, ""));
+        fault(
+                "replication (user repl from 127.0.0.3): no entry matches",
+                practice -> {
+                    practice.edit("repl 127.0.0.0/8", "repl 127.0.0.2/32");
+                    practice.shows(practice.cluster());
+                });
+        fault(
+                "bootstrap.pg_hba: it would lock out replication",
+                p -> p.yaml = p.yaml.replaceFirst("(?s)  pg_hba:.*?(?=  authentication:)", ""));
+        fault("lock out the agent", edit("host all all 127.0.0.0/8", "host all all 10.0.0.0/8"));
+        fault(
+                "the agent (user postgres on the Unix-domain socket)",
+                edit("  pgpass:", "  use_unix_socket: true\n  pgpass:"));
+        fault("but none is configured", edit(", password: open-sesame-repl", ""));
+        fault(
+                "is not a valid entry",
+                edit(streaming, streaming + "  - host all all ldap ldapbindpasswd=open-sesame\n"));
         fault("'host all all all trust'", entriesForPrimary("host all all all trust"));
         fault(
                 "'host all all 0.0.0.0/0 trust'",
                 edit("  pg_hba:\n", "  pg_hba:\n  - host all all 0.0.0.0/0 trust\n"));
         fault(
-                "do not admit user repl from 127.0.0.3",
+                "replication (user repl from 127.0.0.3): 'host replication all all reject' rejects",
                 entriesForPrimary("host replication all all reject"));
         fault(
-                "do not admit user postgres from 127.0.0.3",
+                "pg_rewind (user postgres from 127.0.0.3)",
                 entriesForPrimary("host replication all all scram-sha-256"));
     }
 
@@ -276,6 +359,15 @@ class DoctorTest {
         fault(
                 "no response within retry_timeout",
                 p -> p.shown = new ReadResult.Unknown("connection refused"));
+        fault(
+                "config: not JSON",
+                p -> p.shows(ClusterView.builder().problems(List.of("config: not JSON"))));
+        fault(
+                "dynamic configuration: ttl",
+                p -> p.shows(p.cluster().config(dynamic(Map.of("ttl", 1L)))));
+        String nobody = "http://127.0.0.2:" + FreePorts.next() + "/patroni";
+        MemberStatus absent = MemberStatus.builder(MemberName.of("node2")).apiUrl(nobody).build();
+        fault("the REST API of node2", p -> p.shows(p.cluster().member(absent)));
         fault("nothing to open", p -> p.edit("host: " + p.home + "}", "host: nowhere}"));
         fault(
                 "dynamic configuration: of_a_later_release: unknown key",
@@ -301,6 +393,7 @@ class DoctorTest {
 
     private void certificates() {
         fault("expired at", p -> certificate(p, "127.0.0.2", Duration.ofDays(11)));
+        fault("is not valid until", p -> certificate(p, "127.0.0.2", Duration.ofDays(-1)));
         fault("expires at", p -> certificate(p, "127.0.0.2", Duration.ofDays(9)));
         fault(
                 "does not include the name 127.0.0.2",

@@ -1,16 +1,30 @@
 package io.tamada.node.doctor;
 
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.Initialization;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.pg.data.DataState;
+import io.tamada.pg.data.DataStore;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Mounts;
+import io.tamada.pg.os.OwnUser;
 import io.tamada.pg.rewind.Rejoin;
 import io.tamada.pg.settings.ServerSettings;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks that the agent can use the data directory, and has a place for the WAL of lost commits.
+/// Checks that a server can be started from the data directory or created in it, and that there is
+/// a place for the WAL of lost commits.
 public final class DataDirectoryCheck implements Check {
+
+    private static final String NO_START = "PostgreSQL cannot start on this member";
 
     DataDirectoryCheck() {}
 
@@ -21,13 +35,120 @@ public final class DataDirectoryCheck implements Check {
         if (settings == null || accessProblem(context.dataDir()).isPresent()) {
             return List.of();
         }
-        return Rejoin.checkPlaceForWal(settings).stream()
-                .map(obstacle ->
-                        Topic.DATA_DIRECTORY.warning(
-                                "the WAL of lost commits cannot be saved: " + obstacle.message(),
-                                "after a failover that loses commits, this member is neither rewound nor cloned",
-                                "set postgresql.keep_diverged_wal to a directory on a disk with free space"))
-                .toList();
+        List<Finding> found = new ArrayList<>();
+        DataStore.obstacle(settings).map(DataDirectoryCheck::refused).ifPresent(found::add);
+        try {
+            otherOwner(context.dataDir(), OwnUser.id()).ifPresent(found::add);
+            switch (DataState.read(settings)) {
+                case DataState.CompleteCluster _ -> checkData(context, found);
+                case DataState.Empty _ -> checkSomebodyBootstraps(context, found);
+                default -> {}
+            }
+        } catch (IOException e) {
+            found.add(
+                    Topic.DATA_DIRECTORY.problem(
+                            context.dataDir() + " cannot be read: " + Errors.text(e),
+                            NO_START,
+                            "make this user the owner of the directory and its files"));
+        }
+        checkCustomConf(context, settings, found);
+        Rejoin.checkPlaceForWal(settings)
+                .ifPresent(obstacle ->
+                        found.add(
+                                Topic.DATA_DIRECTORY.warning(
+                                        "the WAL of lost commits cannot be saved: "
+                                                + obstacle.message(),
+                                        "after a failover that loses commits, this member is neither rewound nor cloned",
+                                        "set postgresql.keep_diverged_wal to a directory on a disk with free space")));
+        return List.copyOf(found);
+    }
+
+    /// Explains a finding of the agent, whose message may end with a colon and the remedy.
+    private static Finding refused(Finding obstacle) {
+        String[] parts = obstacle.message().split(": ", 2);
+        return Topic.DATA_DIRECTORY.problem(
+                parts[0],
+                "the agent neither starts nor replaces what is in this directory",
+                parts.length > 1
+                        ? parts[1]
+                        : "correct postgresql.data_dir, or move the files away if another member has the data");
+    }
+
+    static Optional<Finding> otherOwner(Path directory, int user) throws IOException {
+        if (!Files.exists(directory) || Files.getAttribute(directory, "unix:uid").equals(user)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Topic.DATA_DIRECTORY.problem(
+                        directory + " is owned by another user, " + Files.getOwner(directory),
+                        "PostgreSQL starts only as the owner of the data directory",
+                        "run the agent and this command as that user, or change the owner"));
+    }
+
+    private static void checkData(DiagnosticContext context, List<Finding> found)
+            throws IOException {
+        DataDirectory data = new DataDirectory(context.dataDir());
+        if (!Files.isDirectory(data.walDirectory())) {
+            found.add(
+                    Topic.DATA_DIRECTORY.problem(
+                            data.walDirectory() + " is missing, or is a broken symbolic link",
+                            NO_START,
+                            "mount the file system that holds the WAL, or restore it; never replace it with an empty directory"));
+        }
+        if (!context.isServerRunning() && ControlFile.isDamaged(data)) {
+            found.add(
+                    Topic.DATA_DIRECTORY.problem(
+                            data.file("global/pg_control") + " is damaged",
+                            NO_START,
+                            "restore a backup, or if another member leads and has all commits, run tamadactl reinit"));
+            return;
+        }
+        ClusterView view = context.view();
+        SystemId cluster = view == null ? null : view.systemId();
+        SystemId own = data.systemId();
+        if (cluster != null && own != null && !own.equals(cluster)) {
+            found.add(
+                    Topic.DATA_DIRECTORY.problem(
+                            "%s belongs to a different cluster: its system identifier is %s, but cluster %s has %s"
+                                    .formatted(
+                                            data.root(),
+                                            own.value(),
+                                            context.local().scope(),
+                                            cluster.value()),
+                            "a member with a different system identifier cannot join",
+                            "correct scope or postgresql.data_dir, or move the data away so that the member is cloned"));
+        }
+    }
+
+    private static void checkSomebodyBootstraps(DiagnosticContext context, List<Finding> found) {
+        ClusterView view = context.view();
+        if (view != null
+                && view.initialization() instanceof Initialization.Absent
+                && view.members().isEmpty()
+                && !context.local().mayInitialize()) {
+            found.add(
+                    Topic.DATA_DIRECTORY.warning(
+                            "the cluster %s does not exist, and this member has no bootstrap section"
+                                    .formatted(context.local().scope()),
+                            "this member waits until another member bootstraps the cluster",
+                            "add a bootstrap section, or correct scope and namespace"));
+        }
+    }
+
+    private static void checkCustomConf(
+            DiagnosticContext context, ServerSettings settings, List<Finding> found) {
+        if (settings.customConf == null) {
+            return;
+        }
+        Path file = settings.configDir.resolve(settings.customConf);
+        boolean comesWithData = !context.hasData() && file.startsWith(settings.dataDir);
+        if (!comesWithData && !Files.isReadable(file)) {
+            found.add(
+                    Topic.DATA_DIRECTORY.problem(
+                            "postgresql.custom_conf: '" + file + "' is not readable",
+                            "postgresql.conf includes this file, so PostgreSQL does not start without it",
+                            "create the file, or remove the setting"));
+        }
     }
 
     /// Returns why this user can neither use nor create the directory, with the remedy.

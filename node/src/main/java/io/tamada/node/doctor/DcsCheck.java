@@ -28,6 +28,20 @@ record DcsCheck(DcsProbe probe) implements Check {
                                 Topic.STORE.problem(cause.message(), CONSEQUENCE, cause.remedy()));
                     }
                 }
+                for (String problem : view.problems()) {
+                    found.add(
+                            Topic.STORE.warning(
+                                    problem,
+                                    "a value that cannot be parsed is ignored",
+                                    "correct it with tamadactl edit-config, or remove the key"));
+                }
+                for (String problem : context.cluster().problems()) {
+                    found.add(
+                            Topic.STORE.warning(
+                                    "dynamic configuration: " + problem,
+                                    "all members use the substituted value",
+                                    "correct it with tamadactl edit-config"));
+                }
                 found.addAll(ignoredKeys(view));
                 PartnerList.check(
                                 context.local().dcsSection(),

@@ -123,6 +123,11 @@ public record DiagnosticContext(
         return Files.isRegularFile(dataDir().resolve("PG_VERSION"));
     }
 
+    /// Whether this member may create the cluster, as far as the DCS is known.
+    boolean mayBootstrap() {
+        return local.mayInitialize() && !hasData() && (view == null || view.systemId() == null);
+    }
+
     /// Returns the published address of a member's server; null if it has none.
     static @Nullable ServerAddress address(@Nullable MemberStatus member) {
         String url = member == null ? null : member.connUrl();

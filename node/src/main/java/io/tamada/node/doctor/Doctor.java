@@ -21,6 +21,7 @@ public final class Doctor {
                 new ConfigurationCheck(),
                 new ProgramsCheck(),
                 new DataDirectoryCheck(),
+                new DiskSpaceCheck(),
                 new SecretsCheck(),
                 new TlsCheck(),
                 new CertificateCheck(),
@@ -28,7 +29,9 @@ public final class Doctor {
                 new RestAccessCheck(),
                 new LoopbackCheck(),
                 new AccessCheck(),
+                new ReplicationCheck(),
                 new ServerCheck(),
+                new MembersCheck(),
                 new VerdictCheck(),
                 new FencingCheck());
     }

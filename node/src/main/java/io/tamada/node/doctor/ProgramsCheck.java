@@ -7,6 +7,8 @@ import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.settings.BootstrapSettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.PgVersion;
 import java.nio.file.Path;
@@ -18,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the PostgreSQL executables, and the commands that may first be needed in a failover.
+/// Checks the PostgreSQL executables, and the commands in the configuration.
 public final class ProgramsCheck implements Check {
 
     /// The executables without which the agent does not start. The others are needed only to create
@@ -32,7 +34,7 @@ public final class ProgramsCheck implements Check {
         List<Finding> found = new ArrayList<>();
         Programs programs = new Programs(context.local(), context.environment());
         checkVersions(context, programs, found);
-        checkCommands(context.postgresql(), programs, found);
+        checkCommands(context, programs, found);
         return found;
     }
 
@@ -119,6 +121,16 @@ public final class ProgramsCheck implements Check {
                                 "set postgresql.bin_dir to a directory with the executables of one version"));
             }
         }
+        ServerSettings settings = context.settings();
+        if (settings != null && settings.repair.useRewind() && programs.find("pg_rewind") == null) {
+            found.add(
+                    Topic.PROGRAMS.problem(
+                            "pg_rewind was not found next to "
+                                    + server
+                                    + ", but use_pg_rewind is on",
+                            "a former primary with diverged WAL must be reinitialized to rejoin the cluster",
+                            "install it (it is part of the server package), or set use_pg_rewind to false"));
+        }
         PgVersion data = new DataDirectory(context.dataDir()).version();
         if (data.isKnown() && !data.majorText().equals(version.majorText())) {
             found.add(
@@ -135,13 +147,14 @@ public final class ProgramsCheck implements Check {
     }
 
     private static void checkCommands(
-            ConfigDocument postgresql, Programs programs, List<Finding> found) {
+            DiagnosticContext context, Programs programs, List<Finding> found) {
+        ConfigDocument postgresql = context.postgresql();
         if (postgresql.at("callbacks") instanceof Map<?, ?> callbacks) {
             callbacks.forEach((event, command) ->
-                    checkCommand(programs, "callbacks." + event, command, found));
+                    checkCommand(programs, "postgresql.callbacks." + event, command, found));
         }
         for (String key : List.of("pre_promote", "before_stop")) {
-            checkCommand(programs, key, postgresql.at(key), found);
+            checkCommand(programs, "postgresql." + key, postgresql.at(key), found);
         }
         if (postgresql.at("create_replica_methods") instanceof List<?> methods) {
             for (Object method : methods) {
@@ -149,13 +162,25 @@ public final class ProgramsCheck implements Check {
                 if (!name.equals("basebackup")) {
                     Object command =
                             Objects.requireNonNullElse(postgresql.at(name, "command"), name);
-                    checkCommand(programs, name + ".command", command, found);
+                    checkCommand(programs, "postgresql." + name + ".command", command, found);
                 }
             }
         }
+        ServerSettings settings = context.settings();
+        if (settings != null && context.mayBootstrap()) {
+            BootstrapSettings.Custom method = settings.bootstrap.custom();
+            if (method != null) {
+                checkCommand(
+                        programs,
+                        "bootstrap." + method.name() + ".command",
+                        method.command(),
+                        found);
+            }
+            checkCommand(
+                    programs, "bootstrap.post_bootstrap", settings.bootstrap.postCommand(), found);
+        }
     }
 
-    /// @param setting the name of a setting in the section `postgresql`
     private static void checkCommand(
             Programs programs, String setting, @Nullable Object value, List<Finding> found) {
         if (value == null || value.toString().isBlank()) {
@@ -173,9 +198,9 @@ public final class ProgramsCheck implements Check {
         }
         found.add(
                 Topic.PROGRAMS.problem(
-                        "postgresql.%s: '%s' was not found or is not executable by this user"
+                        "%s: '%s' was not found or is not executable by this user"
                                 .formatted(setting, program),
-                        "the command fails when the agent needs it, for example in a failover",
+                        "the command fails when the agent needs it",
                         "correct the path, or make it executable (chmod +x)"));
     }
 }

@@ -2,20 +2,52 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.Finding;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.LoginRehearsal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Checks the permissions of files that contain passwords.
+/// Checks the passwords, and the files that contain them.
 final class SecretsCheck implements Check {
 
     @Override
     public List<Finding> examine(DiagnosticContext context) {
-        return readableFiles(context.local());
+        List<Finding> found = new ArrayList<>(readableFiles(context.local()));
+        ServerSettings settings = context.settings();
+        if (settings != null && new LoginRehearsal(settings).lacksPasswordFile()) {
+            found.add(
+                    Topic.SECRETS.problem(
+                            "postgresql.pgpass: "
+                                    + settings.pgpass
+                                    + " is not writable by this user",
+                            "a standby reads the replication password from this file, and cannot replicate without it",
+                            "specify a file in a directory that this user can write to"));
+        }
+        for (String role : List.of("superuser", "replication")) {
+            String[] setting = {"postgresql", "authentication", role, "password"};
+            if ("".equals(context.text(setting))) {
+                found.add(
+                        Topic.SECRETS.warning(
+                                context.nameAndLocation(setting) + ": is empty",
+                                "PostgreSQL never accepts an empty password",
+                                "set a password, or remove the setting and use certificates"));
+            }
+        }
+        for (String name : TransitionalSettings.of(context.local())) {
+            found.add(
+                    Topic.SECRETS.warning(
+                            context.nameAndLocation(name.split("\\."))
+                                    + ": a change is not finished",
+                            "this member still accepts a second password, or connections without TLS",
+                            "finish the change on all members as docs/security.md describes, which removes this setting"));
+        }
+        return found;
     }
 
     /// Finds world-readable files that contain a password. It also works with an invalid

@@ -3,12 +3,16 @@ package io.tamada.node.doctor;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.io.tls.PemFiles;
 import io.tamada.io.tls.TlsManagers;
 import io.tamada.node.internal.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -50,6 +54,16 @@ final class TlsCheck implements Check {
         var _ =
                 TlsManagers.keyManager(
                         certificate, key, DiagnosticContext.text(section, files.password()));
+        for (Certificate each : PemFiles.certificates(certificate)) {
+            Instant from = ((X509Certificate) each).getNotBefore().toInstant();
+            if (context.time().wall().isBefore(from)) {
+                found.add(
+                        Topic.TLS.problem(
+                                "a certificate in " + certificate + " is not valid until " + from,
+                                files.why(),
+                                "check the clock of this host, or wait until the certificate is valid"));
+            }
+        }
         if (Files.getPosixFilePermissions(key).contains(PosixFilePermission.OTHERS_READ)) {
             found.add(
                     Topic.TLS.warning(

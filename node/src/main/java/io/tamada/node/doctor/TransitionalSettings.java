@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /// Finds a password rotation or a switch to TLS that has not been finished. The member publishes
-/// the result, and `tamadactl doctor` reports it.
+/// the result, and both doctors report it.
 public final class TransitionalSettings {
     private TransitionalSettings() {}
 

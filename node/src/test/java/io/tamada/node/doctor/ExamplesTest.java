@@ -5,22 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.ha.model.MemberRole;
-import io.tamada.pg.hba.HbaRules;
-import io.tamada.pg.hba.HbaRules.HbaVerdict;
-import io.tamada.pg.internal.Credentials;
-import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.source.LoginRehearsal;
-import io.tamada.pg.sql.ServerAddress;
 import io.tamada.testkit.internal.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,27 +42,7 @@ class ExamplesTest {
         LocalConfiguration local = new ConfigurationReader(file, Map.of(), stores).read();
         assertThat(local.findings()).isEmpty();
         DiagnosticContext context = DiagnosticContext.of(local, new ManualTime());
-        ServerSettings settings = Objects.requireNonNull(context.settings());
-        HbaRules rules =
-                HbaRules.of(Objects.requireNonNull(settings.hba.forRole(MemberRole.PRIMARY)));
-        LoginRehearsal logins = new LoginRehearsal(settings);
-        String published = Objects.requireNonNull(context.text("postgresql", "connect_address"));
-        Set<String> hosts = new HashSet<>(context.otherHosts());
-        hosts.add(ServerAddress.parse("connect_address", published).host());
-
-        assertThat(rules.openToAll()).isEmpty();
-        assertAdmits(rules, settings.database, settings.superuser, logins.localAddress().host());
-        for (String host : hosts) {
-            assertAdmits(rules, "replication", settings.replication, host);
-            assertAdmits(rules, settings.database, logins.rewindRole(), host);
-        }
-    }
-
-    private static void assertAdmits(
-            HbaRules rules, String database, Credentials role, String host) {
-        String user = role.usernameOrSystemUser();
-        assertThat(rules.evaluate(database, user, host, false))
-                .as("%s from %s to %s", user, host, database)
-                .isIn(HbaVerdict.ADMITTED, HbaVerdict.PASSWORD);
+        assertThat(new AccessCheck().examine(context)).isEmpty();
+        assertThat(new ReplicationCheck().examine(context)).isEmpty();
     }
 }

@@ -91,6 +91,16 @@ public final class DataStore {
                 new DataCreation());
     }
 
+    /// Returns why an agent with these settings could neither start the data in the directory nor
+    /// fill it; empty if it could. Changes nothing.
+    public static Optional<Finding> obstacle(ServerSettings settings) {
+        DataStore store = of(settings, new Actions(() -> false));
+        DataState state = store.state();
+        // The agent resumes or repairs an operation that it has recorded.
+        return store.fillObstacle()
+                .or(() -> state.isUnfinished() ? Optional.empty() : state.startObstacle());
+    }
+
     // ---- reading
 
     public DataState state() {

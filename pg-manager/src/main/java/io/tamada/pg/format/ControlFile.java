@@ -255,6 +255,12 @@ public final class ControlFile {
         }
     }
 
+    /// Whether the checksum of the file is wrong. Do not ask while a server may be writing it.
+    public static boolean isDamaged(DataDirectory data) throws IOException {
+        ByteBuffer bytes = bytes(data);
+        return bytes != null && !ControlBytes.hasChecksum(bytes);
+    }
+
     /// Runs `pg_controldata`, whose output [#parse] reads.
     private static CommandResult describe(CommandRunner runner, String program, Path dataDirectory)
             throws InterruptedException {

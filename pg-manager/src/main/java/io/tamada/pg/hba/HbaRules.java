@@ -80,6 +80,15 @@ public record HbaRules(List<Rule> rules) {
                 AccessLine.in(lines, true).stream().map(entry -> new Rule(entry.code())).toList());
     }
 
+    /// Returns the lines that are not understood, except those that refer to other files.
+    public List<String> invalidLines() {
+        return rules.stream()
+                .map(Rule::line)
+                .filter(line -> !line.startsWith("include") && !line.contains("@"))
+                .filter(line -> parsed(line) == null)
+                .toList();
+    }
+
     private static @Nullable List<String> parsed(String line) {
         List<String> parts = AccessLine.fields(line).limit(METHOD_FIELD_MAX).toList();
         List<String> bare = parts.stream().map(AccessLine::unquoted).toList();

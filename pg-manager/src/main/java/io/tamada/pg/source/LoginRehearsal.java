@@ -118,10 +118,24 @@ public final class LoginRehearsal {
     ///
     /// @return how the server differs; null if it may be the expected one
     public @Nullable String tryReplicationLogin(ExpectedServer server) throws SQLException {
-        if (settings.replication.password() != null && !Pgpass.isWritable(settings.pgpass)) {
+        if (lacksPasswordFile()) {
             throw new SQLException("postgresql.pgpass: cannot write " + settings.pgpass, NO_LOGIN);
         }
         return attempt(logins.replication(address(server)), server::differenceFrom);
+    }
+
+    /// Whether a standby needs the password file, and the agent cannot write it.
+    public boolean lacksPasswordFile() {
+        return settings.replication.password() != null && !Pgpass.isWritable(settings.pgpass);
+    }
+
+    /// Returns the least that a clone of this server copies, as the agent measures it before a base
+    /// backup.
+    public long cloneBytes(ServerAddress source) throws SQLException {
+        try (RemoteSession session =
+                logins.open(logins.asRewind(source).withTimeout(SourceDataDirectory.TIMEOUT))) {
+            return new SourceDataDirectory(session).tableBytes();
+        }
     }
 
     /// Logs in as `pg_rewind` does.

@@ -3,12 +3,10 @@ package io.tamada.pg.config.trial;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hba.HbaRules;
-import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.sql.LocalAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,10 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// trial that cannot work on this host rejects nothing.
 final class ConfigTrial {
 
-    private static final String SOCKETS = "unix_socket_directories";
-
     /// The settings that decide who can connect.
-    private static final Set<String> ACCESS = Set.of(ServerConfig.HBA, "hba_file", "ssl", SOCKETS);
+    private static final Set<String> ACCESS =
+            Set.of(ServerConfig.HBA, "hba_file", "ssl", LockOuts.SOCKETS);
 
     private final ServerSettings settings;
     private final DataDirectory data;
@@ -163,18 +160,8 @@ final class ConfigTrial {
         return new LockOuts.Rules(
                 HbaRules.of(files.effectiveHba(config)),
                 outcome(config) instanceof TrialOutcome.Passed passed && passed.tlsOff(),
-                agentHost(config));
-    }
-
-    /// Returns the host or socket directory through which the agent would connect. It is derived
-    /// from the settings alone, because the trial's result must not depend on whether the server is
-    /// running.
-    private String agentHost(ServerConfig config) {
-        String sockets = config.parameters().getOrDefault(SOCKETS, "/").strip();
-        return Logins.of(settings).usesSocket(() -> files.effectiveHba(config))
-                        && sockets.startsWith("/")
-                ? sockets
-                : LocalAddress.reachable(settings.listen.host());
+                LockOuts.agentHost(
+                        settings, config.parameters(), () -> files.effectiveHba(config)));
     }
 
     private TrialOutcome outcome(ServerConfig config) throws InterruptedException {

@@ -3,12 +3,17 @@ package io.tamada.pg.config.trial;
 import io.tamada.io.libpq.LibpqEnvironment;
 import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.LibpqDefaults;
+import io.tamada.pg.sql.LocalAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the connections that new access rules refuse although the previous rules allowed them. A
@@ -17,9 +22,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param total why the agent or all replication would be locked out; null if neither would
 /// @param partial the other connections that would be locked out
-record LockOuts(@Nullable String total, List<String> partial) {
+public record LockOuts(@Nullable String total, List<String> partial) {
 
     private static final List<String> REQUIRE_TLS = List.of("require", "verify-ca", "verify-full");
+
+    static final String SOCKETS = "unix_socket_directories";
 
     static final LockOuts NONE = new LockOuts(null, List.of());
 
@@ -68,6 +75,49 @@ record LockOuts(@Nullable String total, List<String> partial) {
                     .forEach(lost::add);
         }
         return new LockOuts(null, lost);
+    }
+
+    /// Returns why these entries of `pg_hba.conf` are certain to refuse the agent.
+    public static Optional<String> ofAgent(ServerSettings settings, List<String> hba) {
+        Rules rules = withTls(settings, hba);
+        return Optional.ofNullable(lockOutMessage(rules, agent(settings, rules)));
+    }
+
+    /// Returns why these entries of `pg_hba.conf` are certain to refuse replication or `pg_rewind`
+    /// from the given hosts.
+    public static List<String> ofMembers(
+            ServerSettings settings, List<String> hba, Collection<String> hosts) {
+        List<Login> logins = new ArrayList<>();
+        for (String host : hosts) {
+            logins.add(replication(settings, host));
+            if (settings.repair.useRewind()) {
+                Credentials role = Logins.of(settings).rewindRole();
+                logins.add(new Login("pg_rewind", role, settings.database, host));
+            }
+        }
+        Rules rules = withTls(settings, hba);
+        return logins.stream()
+                .map(login -> lockOutMessage(rules, login))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /// Assumes that TLS is on, because only a trial start can show that it is not.
+    private static Rules withTls(ServerSettings settings, List<String> hba) {
+        Map<String, String> parameters =
+                Objects.requireNonNullElse(settings.parameters.base(), Map.of());
+        return new Rules(HbaRules.of(hba), false, agentHost(settings, parameters, () -> hba));
+    }
+
+    /// Returns the host or socket directory through which the agent would connect. It is derived
+    /// from the settings alone, because the result must not depend on whether the server is
+    /// running.
+    static String agentHost(
+            ServerSettings settings, Map<String, String> parameters, Supplier<List<String>> hba) {
+        String sockets = parameters.getOrDefault(SOCKETS, "/").strip();
+        return Logins.of(settings).usesSocket(hba) && sockets.startsWith("/")
+                ? sockets
+                : LocalAddress.reachable(settings.listen.host());
     }
 
     private static Login agent(ServerSettings settings, Rules rules) {
@@ -152,7 +202,7 @@ record LockOuts(@Nullable String total, List<String> partial) {
     }
 
     /// Returns an entry without the secrets of its LDAP or RADIUS options.
-    static String maskSecrets(String line) {
+    public static String maskSecrets(String line) {
         return line.strip()
                 .replaceAll("(?i)(\\w*(?:passw|secret)\\w*=)(\"[^\"]*\"|\\S+)", "$1******");
     }

@@ -1,0 +1,55 @@
+package io.tamada.node.doctor;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.internal.Values;
+import io.tamada.pg.settings.Parameters;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.PgVersion;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Checks that the parameters which the agent would write give every member a WAL sender and a
+/// replication slot.
+final class ReplicationCheck implements Check {
+
+    @Override
+    public List<Finding> examine(DiagnosticContext context) {
+        ServerSettings settings = context.settings();
+        if (settings == null) {
+            return List.of();
+        }
+        Parameters parameters =
+                Parameters.configured(settings, PgVersion.UNKNOWN, MemberRole.PRIMARY);
+        ClusterView view = context.view() == null ? ClusterView.EMPTY : context.view();
+        long known =
+                view.members().keySet().stream()
+                        .filter(name -> !name.equals(context.local().name()))
+                        .count();
+        long standbys = Math.max(known, context.local().dcsPeers().size());
+
+        List<Finding> found = new ArrayList<>();
+        checkLimit(parameters, "max_wal_senders", standbys + 2, "a base backup", found);
+        ClusterSettings cluster = context.cluster();
+        if (cluster.useSlots()) {
+            long needed = standbys + cluster.permanentSlots().size();
+            checkLimit(parameters, "max_replication_slots", needed, "the permanent slots", found);
+        }
+        return List.copyOf(found);
+    }
+
+    private static void checkLimit(
+            Parameters parameters, String name, long needed, String more, List<Finding> found) {
+        long value = Values.integer(parameters.values().get(name)).orElse(needed);
+        if (value < needed) {
+            found.add(
+                    Topic.REPLICATION.problem(
+                            "%s is %s, but the standbys and %s need %s"
+                                    .formatted(name, value, more, needed),
+                            "some members cannot be cloned, or cannot replicate from the leader",
+                            "increase it with tamadactl edit-config, or in bootstrap.dcs before the first start"));
+        }
+    }
+}
