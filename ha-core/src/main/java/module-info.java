@@ -43,6 +43,7 @@ open module io.tamada.ha {
             io.tamada.node,
             io.tamada.operations,
             io.tamada.pg,
+            io.tamada.rest,
             io.tamada.simulator,
             io.tamada.testkit;
     exports io.tamada.ha.journal to

@@ -17,6 +17,7 @@ import io.tamada.ha.policy.state.LeaseState;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.port.internal.NoPeers;
 import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -148,7 +149,7 @@ class LeaseRenewerTest {
                 store,
                 keeper,
                 new Server(),
-                new UnreachablePeers(),
+                new NoPeers(),
                 new Guard(),
                 time,
                 Threads.platform(),

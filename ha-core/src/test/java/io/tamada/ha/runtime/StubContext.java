@@ -12,6 +12,7 @@ import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.port.internal.NoPeers;
 import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class StubContext {
                 store,
                 new LeaseKeeper(store, time, TTL),
                 server,
-                new UnreachablePeers(),
+                new NoPeers(),
                 watchdog,
                 time,
                 Threads.platform(),

@@ -1,4 +1,4 @@
-package io.tamada.testkit.internal;
+package io.tamada.ha.port.internal;
 
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
