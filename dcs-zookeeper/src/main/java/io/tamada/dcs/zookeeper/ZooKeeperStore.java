@@ -146,7 +146,7 @@ final class ZooKeeperStore implements KeyValueStore {
         if (!(outcome instanceof LeaseSession.Outcome.Done(ZooKeeperReply answer))) {
             return new SessionResult.Lost(SESSION_LOST);
         }
-        List<OpResult> results = answer.results();
+        List<OpResult> results = Node.results(answer);
         if (results == null) {
             return new SessionResult.Unknown(answer.problem());
         }

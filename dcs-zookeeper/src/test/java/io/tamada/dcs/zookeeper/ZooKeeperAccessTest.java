@@ -170,6 +170,35 @@ class ZooKeeperAccessTest {
     }
 
     @Test
+    void a_leader_key_that_may_not_be_read_is_not_reported_as_lost() throws Exception {
+        ZooKeeperServer server =
+                closing(ZooKeeperServer.single(folder("server"))).start().serving();
+        ZooKeeperStore store = store(Stores.section(server.port()).root());
+        Session session =
+                ((SessionResult.Granted) store.openSession(Duration.ofSeconds(20), soon()))
+                        .session();
+        assertThat(store.put("leader", "a", Precondition.absent(), session, soon()))
+                .isInstanceOf(WriteResult.Applied.class);
+        ZooKeeper administrator =
+                closing(new ZooKeeper("127.0.0.1:" + server.port(), 20_000, _ -> {}));
+        String key = "/service/access/leader";
+        // The library asks whether the list contains null, which List.of does not allow.
+        List<ACL> unreadable = new ArrayList<>();
+        unreadable.add(new ACL(ZooDefs.Perms.ADMIN, ZooDefs.Ids.ANYONE_ID_UNSAFE));
+        Eventually.await(
+                "the key is closed", () -> administrator.setACL(key, unreadable, -1) != null);
+
+        assertThat(store.renewSession(session, "leader", soon()))
+                .isInstanceOfSatisfying(
+                        SessionResult.Unknown.class,
+                        unknown -> assertThat(unknown.problem()).contains("permission denied"));
+
+        administrator.setACL(key, ZooDefs.Ids.OPEN_ACL_UNSAFE, -1);
+        assertThat(store.renewSession(session, "leader", soon()))
+                .isInstanceOf(SessionResult.Granted.class);
+    }
+
+    @Test
     @Tag("full")
     void keys_lie_below_the_chroot_where_the_client_library_finds_them() throws Exception {
         ZooKeeperServer server =
