@@ -4,6 +4,8 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -253,10 +255,10 @@ public final class CommandRunner {
 
         private void read(InputStream stream, @Nullable Consumer<String> lines) {
             StringBuilder line = new StringBuilder();
-            byte[] buffer = new byte[8192];
-            try (stream) {
-                for (int n = stream.read(buffer); n >= 0; n = stream.read(buffer)) {
-                    String text = new String(buffer, 0, n, StandardCharsets.UTF_8);
+            char[] buffer = new char[8192];
+            try (Reader decoded = new InputStreamReader(stream, StandardCharsets.UTF_8)) {
+                for (int n = decoded.read(buffer); n >= 0; n = decoded.read(buffer)) {
+                    String text = new String(buffer, 0, n);
                     synchronized (kept) {
                         kept.append(text);
                         // Drop the middle of the output, because errors usually come last.
