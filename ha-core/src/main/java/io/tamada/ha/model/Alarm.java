@@ -39,6 +39,11 @@ public record Alarm(
                     "order_failed",
                     "dcs_write_refused");
 
+    /// The codes of the critical alarms with which a member still starts, streams and can be
+    /// upgraded. If an expired certificate does prevent that, the member has another alarm too.
+    private static final Set<String> MEMBER_STILL_WORKS =
+            Set.of("certificate_expired", "primary_read_only");
+
     /// How urgent a [Finding] is, in ascending order.
     public enum Severity {
         /// Nobody needs to act: the work is planned, or the condition ends by itself.
@@ -74,7 +79,9 @@ public record Alarm(
 
     /// Whether this alarm means that the member is not working as a primary or a standby.
     public boolean disablesMember() {
-        return severity == Severity.CRITICAL || (!isNote() && MEMBER_FAULTS.contains(code));
+        return severity == Severity.CRITICAL
+                ? !MEMBER_STILL_WORKS.contains(code)
+                : !isNote() && MEMBER_FAULTS.contains(code);
     }
 
     /// Returns this alarm as a standby publishes it: a critical fault that affects only this member

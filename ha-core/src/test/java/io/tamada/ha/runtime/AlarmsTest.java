@@ -194,6 +194,16 @@ class AlarmsTest {
     }
 
     @Test
+    void an_expired_certificate_or_a_read_only_default_does_not_disable_a_member() {
+        for (AlarmCode code : List.of(AlarmCode.CERTIFICATE_EXPIRED, AlarmCode.PRIMARY_READ_ONLY)) {
+            Alarm alarm = code.finding("", "").since(null);
+            assertThat(alarm.severity()).isEqualTo(Severity.CRITICAL);
+            assertThat(alarm.disablesMember()).as(code.id()).isFalse();
+        }
+        assertThat(AlarmCode.DATA_DIVERGED.finding("", "").since(null).disablesMember()).isTrue();
+    }
+
+    @Test
     void a_former_primary_that_may_still_accept_writes_keeps_its_critical_alarm() {
         store = new StoreAnswer.Seen(ClusterView.builder().leader(MemberName.of("other")).build());
         Finding stuck = AlarmCode.NO_PROGRESS.finding("the shutdown makes no progress", "");
