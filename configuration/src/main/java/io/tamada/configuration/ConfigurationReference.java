@@ -47,7 +47,7 @@ public final class ConfigurationReference {
             Every secret setting can name a file instead: `password_file` for `password`, and `PATRONI_SUPERUSER_PASSWORD_FILE` for
             `PATRONI_SUPERUSER_PASSWORD`. One final line break is not part of the secret. If the setting is a mapping, its file holds YAML.
 
-            A reload reads the file again. A missing or empty file is an error. So is setting both the secret and its file, also if one of them is a variable.
+            A reload reads the file again. A missing or empty file is an error. So is setting both the secret and its file, unless the file has that same secret.
             After such an error, a running member keeps its previous configuration. A path in the dynamic configuration or in `bootstrap.dcs` is never opened.
             Whoever runs `tamadactl` must be able to read the secrets that it uses: those of the DCS section, those of `ctl`, and the REST API's password.
 

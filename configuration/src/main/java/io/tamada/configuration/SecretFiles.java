@@ -59,20 +59,23 @@ final class SecretFiles {
             return given;
         }
         SourceLocation place = given.locationOf(file.path());
-        if (at(given, secret) != null) {
-            findings.refuse(
-                    place,
-                    file.name(),
-                    "%s is also set, in %s; remove one of them"
-                            .formatted(secret.name(), given.locationOf(secret.path()).source()));
-            return given;
-        }
         if (!file.type().accepts(name)) {
             findings.refuse(place, file.name(), "expected " + file.type().allowed());
             return given;
         }
         try {
             Object value = value(secret, Path.of(name.toString()));
+            // A container's entrypoint may have set the secret from this same file.
+            Object direct = at(given, secret);
+            if (direct != null && !direct.toString().equals(value.toString())) {
+                findings.refuse(
+                        place,
+                        file.name(),
+                        "%s is also set, to another value, in %s; remove one of them"
+                                .formatted(
+                                        secret.name(), given.locationOf(secret.path()).source()));
+                return given;
+            }
             ConfigDocument document =
                     given.document()
                             .patched(LegacyLayout.tree(secret.path(), value))

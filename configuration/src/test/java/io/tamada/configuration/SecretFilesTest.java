@@ -104,7 +104,23 @@ class SecretFilesTest {
     }
 
     @Test
-    void both_forms_together_are_refused() throws IOException {
+    void an_entrypoint_may_set_the_secret_from_the_same_file() throws IOException {
+        Files.writeString(secret, "010\n");
+        LocalConfiguration local =
+                Configurations.read(
+                        directory,
+                        ShelfConfiguration.COMPLETE,
+                        Map.of(
+                                "PATRONI_SUPERUSER_PASSWORD_FILE",
+                                secret.toString(),
+                                "PATRONI_SUPERUSER_PASSWORD",
+                                "010"));
+        assertThat(local.findings()).isEmpty();
+        assertThat(local.document().at(SUPERUSER)).isEqualTo("010");
+    }
+
+    @Test
+    void both_forms_with_different_secrets_are_refused() throws IOException {
         Files.writeString(secret, "open-sesame-file");
         LocalConfiguration local =
                 Configurations.read(
