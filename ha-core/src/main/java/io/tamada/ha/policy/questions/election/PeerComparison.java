@@ -1,5 +1,6 @@
 package io.tamada.ha.policy.questions.election;
 
+import io.tamada.ha.health.Objection;
 import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.MemberName;
 
@@ -14,9 +15,11 @@ final class PeerComparison {
         }
         String where = describePosition(peer, me);
         if (!peer.isCandidate()) {
-            return where
-                    + " but may not be promoted: it "
-                    + peer.objections().getFirst().sentence();
+            Objection first = peer.objections().getFirst();
+            // The sentence about an obstacle already says that the member cannot be promoted.
+            return first.reason() == Objection.Reason.OBSTACLE
+                    ? where + " but " + first.sentence()
+                    : where + " but may not be promoted: it " + first.sentence();
         }
         boolean sameBranch =
                 !peer.wal().isLaterThan(me.wal())
