@@ -45,9 +45,8 @@ final class ArchiveWorkers {
             if (!process.awaitExit(EXIT_WAIT)) {
                 return Optional.of(
                         AlarmCode.WAL_NOT_ARCHIVED.finding(
-                                "pgBackRest still reads the WAL that would be replaced: wait for process %d, or end it"
-                                        .formatted(process.pid()),
-                                ""));
+                                "pgBackRest still reads the WAL that would be replaced",
+                                "wait for process %d, or end it".formatted(process.pid())));
             }
         }
         return Optional.empty();

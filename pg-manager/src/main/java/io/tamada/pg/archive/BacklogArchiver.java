@@ -403,15 +403,14 @@ final class BacklogArchiver implements AutoCloseable {
         } catch (IOException e) {
             return Optional.of(
                     AlarmCode.WAL_NOT_ARCHIVED.finding(
-                            "WAL that is not archived would be lost, and could not be copied to %s (%s): %smake that directory available, or discard the WAL by deleting the .ready files in %s"
+                            "WAL that is not archived would be lost, and could not be copied to %s (%s)"
+                                    .formatted(Spool.root(data), Errors.text(e)),
+                            "%smake that directory available, or discard the WAL by deleting the .ready files in %s"
                                     .formatted(
-                                            Spool.root(data),
-                                            Errors.text(e),
                                             error == null
                                                     ? ""
                                                     : "repair archiving (" + error + "), ",
-                                            backlog.wal.statuses()),
-                            ""));
+                                            backlog.wal.statuses())));
         }
     }
 

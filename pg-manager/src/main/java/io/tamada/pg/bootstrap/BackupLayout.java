@@ -115,11 +115,12 @@ record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<String> arg
         for (Path directory : outside) {
             for (Path entry : DataDirectory.entries(directory)) {
                 if (!intent.coversInTablespace(entry)) {
-                    return CloneObstacles.of(
+                    return CloneObstacles.obstacle(
                             entry
                                     + " does not belong to this data directory, and pg_basebackup requires "
                                     + directory
-                                    + " to be empty: move it elsewhere");
+                                    + " to be empty",
+                            "move it elsewhere");
                 }
             }
         }

@@ -254,11 +254,9 @@ final class BaseBackup {
             if (lacking == null || lacking.isEmpty()) {
                 return Optional.empty();
             }
-            return CloneObstacles.of(
-                    source.urlForm()
-                            + " has no capacity for a base backup: increase "
-                            + lacking
-                            + " on it, or release unused WAL senders or slots");
+            return CloneObstacles.obstacle(
+                    source.urlForm() + " has no capacity for a base backup",
+                    "increase " + lacking + " on it, or release unused WAL senders or slots");
         } catch (SQLException e) {
             LOG.log(
                     System.Logger.Level.INFO,

@@ -88,9 +88,10 @@ final class Clone {
                 return new TaskResult.Failed("data has appeared in " + data.root(), true);
             }
             return switch (store.state()) {
-                case DataState.Unreadable(String problem) -> new TaskResult.Failed(problem, true);
-                case DataState.PartialCluster(String problem) ->
-                        new TaskResult.Failed(problem, false);
+                case DataState.Unreadable(Finding problem) ->
+                        new TaskResult.Failed(problem.text(), true);
+                case DataState.PartialCluster(Finding problem) ->
+                        new TaskResult.Failed(problem.text(), false);
                 default -> copy(source, baseBackupOnly, replacement, progress);
             };
         } catch (IOException e) {
@@ -232,10 +233,9 @@ final class Clone {
     private Optional<Finding> checkServerIsStopped() {
         return postmaster.find() == null
                 ? Optional.empty()
-                : CloneObstacles.of(
-                        "a server is running on "
-                                + data.root()
-                                + ": stop it before replacing its data");
+                : CloneObstacles.obstacle(
+                        "a server is running on " + data.root(),
+                        "stop it before replacing its data");
     }
 
     /// The old data may contain transactions that no other member has.

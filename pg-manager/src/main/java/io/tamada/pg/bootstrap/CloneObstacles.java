@@ -2,7 +2,6 @@ package io.tamada.pg.bootstrap;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.UnusualFile;
 import io.tamada.pg.internal.Credentials;
@@ -11,6 +10,7 @@ import io.tamada.pg.os.Mounts;
 import io.tamada.pg.settings.ProgramOptions;
 import io.tamada.pg.settings.ReplicaMethod;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.RepairCheck;
 import io.tamada.pg.source.SourceDataDirectory;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -29,17 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// nothing, and skips a check that cannot be carried out.
 record CloneObstacles(ServerSettings settings, DataDirectory data) {
 
-    private static final System.Logger LOG = System.getLogger(CloneObstacles.class.getName());
-
-    private interface Check {
-        Optional<Finding> obstacle() throws IOException, SQLException;
-    }
-
     static Optional<Finding> obstacle(String message, String remedy) {
         return Optional.of(AlarmCode.CLONE_FAILED.finding(message, remedy));
     }
 
-    /// Returns the problem as a finding; empty if it is null. The text includes any remedy.
+    /// Returns a problem that has no remedy as a finding; empty if it is null.
     static Optional<Finding> of(@Nullable String problem) {
         return Optional.ofNullable(problem).flatMap(text -> obstacle(text, ""));
     }
@@ -107,25 +101,12 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
 
     Optional<Finding> checkBaseBackup(
             BackupLayout layout, ProgramOptions options, SourceDataDirectory source) {
-        for (Check check :
-                List.<Check>of(
-                        () -> checkLayout(layout, source),
-                        () -> checkTargetsWritable(layout),
-                        () -> checkSourceServer(source, options),
-                        () -> checkFreeSpace(source))) {
-            try {
-                Optional<Finding> obstacle = check.obstacle();
-                if (obstacle.isPresent()) {
-                    return obstacle;
-                }
-            } catch (IOException | SQLException e) {
-                LOG.log(
-                        System.Logger.Level.INFO,
-                        "Skipped a check before the base backup: {0}",
-                        Errors.text(e));
-            }
-        }
-        return Optional.empty();
+        return RepairCheck.first(
+                "base backup",
+                () -> checkLayout(layout, source),
+                () -> checkTargetsWritable(layout),
+                () -> checkSourceServer(source, options),
+                () -> checkFreeSpace(source));
     }
 
     /// `pg_basebackup` first creates the WAL and tablespace directories. It then fails on one that
@@ -190,12 +171,9 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
             }
         }
         for (String slot : options.values("slot")) {
-            boolean exists =
-                    source.session()
-                                    .one(
-                                            "SELECT 1 FROM pg_replication_slots WHERE slot_name = "
-                                                    + Sql.literal(slot))
-                            != null;
+            String query =
+                    "SELECT 1 FROM pg_replication_slots WHERE slot_name = " + Sql.literal(slot);
+            boolean exists = source.session().one(query) != null;
             if (exists == options.has("create-slot")) {
                 return obstacle(
                         "the source %s slot %s"
@@ -203,11 +181,9 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                         "correct slot or create-slot in postgresql.basebackup");
             }
         }
-        return "t"
-                        .equals(
-                                source.session()
-                                        .one(
-                                                "SELECT pg_is_in_recovery() AND NOT full_page_writes FROM pg_control_checkpoint()"))
+        String query =
+                "SELECT pg_is_in_recovery() AND NOT full_page_writes FROM pg_control_checkpoint()";
+        return "t".equals(source.session().one(query))
                 ? obstacle("the source is a standby, and full_page_writes is off", "turn it on")
                 : Optional.empty();
     }

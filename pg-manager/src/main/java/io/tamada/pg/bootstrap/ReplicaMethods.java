@@ -284,10 +284,11 @@ final class ReplicaMethods {
         SystemId found = data.systemId();
         return cluster == null || found == null || found.equals(cluster)
                 ? Optional.empty()
-                : CloneObstacles.of(
-                        "replica method %s restored another cluster (version %s, system identifier %s instead of %s): take a new backup"
+                : CloneObstacles.obstacle(
+                        "replica method %s restored another cluster (version %s, system identifier %s instead of %s)"
                                 .formatted(
-                                        method.name(), data.version().majorText(), found, cluster));
+                                        method.name(), data.version().majorText(), found, cluster),
+                        "take a new backup");
     }
 
     private List<String> arguments(ReplicaMethod.CustomMethod method, String conninfo) {

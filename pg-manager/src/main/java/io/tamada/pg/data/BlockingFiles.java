@@ -93,16 +93,14 @@ record BlockingFiles(DataDirectory data, Intent intent) {
             if ((Files.exists(root) ? root.toRealPath() : root).startsWith(real)) {
                 return Optional.of(
                         AlarmCode.CLONE_FAILED.finding(
-                                directory
-                                        + " contains the data directory, and must be empty: choose another location",
-                                ""));
+                                directory + " contains the data directory, and must be empty",
+                                "choose another location"));
             }
             if (!Files.isWritable(directory) || !hasWritableParent(asideName(directory))) {
                 return Optional.of(
                         AlarmCode.CLONE_FAILED.finding(
-                                directory
-                                        + " must be empty, and its files cannot be moved aside: make it and its parent writable, or empty it",
-                                ""));
+                                directory + " must be empty, and its files cannot be moved aside",
+                                "make it and its parent writable, or empty it"));
             }
             OsProcess user = serverUsing(directory);
             if (user != null) {

@@ -189,9 +189,9 @@ final class DataRemoval {
         return Files.exists(last)
                 ? Optional.of(
                         AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(
-                                "%d failed bootstraps have been kept, up to %s: delete them to allow another attempt"
+                                "%d failed bootstraps have been kept, up to %s"
                                         .formatted(FAILED_MAX, last),
-                                ""))
+                                "delete them to allow another attempt"))
                 : Optional.empty();
     }
 

@@ -19,15 +19,15 @@ public sealed interface DataState {
     record Empty() implements DataState {}
 
     /// The directory cannot be listed.
-    record Unreadable(String problem) implements DataState {}
+    record Unreadable(Finding problem) implements DataState {}
 
     /// The directory has unrelated files and no trace of a cluster, so `data_dir` is probably
     /// wrong. Its content is never replaced.
-    record Foreign(String problem) implements DataState {}
+    record Foreign(Finding problem) implements DataState {}
 
     /// The directory has part of a cluster, and no recorded intent explains it. Its content is
     /// replaced only on an operator's request.
-    record PartialCluster(String problem) implements DataState {}
+    record PartialCluster(Finding problem) implements DataState {}
 
     /// A clone or a bootstrap has not finished writing the directory. The agent may delete the
     /// content.
@@ -36,7 +36,7 @@ public sealed interface DataState {
     /// The directory has a cluster that a killed replica or bootstrap method may have written,
     /// although no recorded intent covers it. The data may also be valuable, so it is neither
     /// started nor deleted.
-    record UnverifiedCluster(String problem) implements DataState {}
+    record UnverifiedCluster(Finding problem) implements DataState {}
 
     /// A bootstrap method has written the data, but recovery and `post_bootstrap` have not
     /// finished.
@@ -72,8 +72,12 @@ public sealed interface DataState {
             return note == null
                     ? new CompleteCluster()
                     : new UnverifiedCluster(
-                            "%s may hold the result of a replica or bootstrap method that did not finish (one that mounts a volume needs mounts_data): reinitialize this member, or delete %s if the data is complete"
-                                    .formatted(data.root(), note));
+                            unusable(
+                                    data.root()
+                                            + " may hold the result of a replica or bootstrap method that did not finish (one that mounts a volume needs mounts_data)",
+                                    "reinitialize this member, or delete "
+                                            + note
+                                            + " if the data is complete"));
         }
         try {
             if (data.isEmpty()) {
@@ -81,17 +85,27 @@ public sealed interface DataState {
             }
             List<Path> foreign = data.hasClusterFiles() ? List.of() : data.foreignEntries();
             return foreign.isEmpty()
-                    ? new PartialCluster(data.whyIncomplete() + ". It was not changed")
+                    ? new PartialCluster(
+                            unusable(data.whyIncomplete() + ". It was not changed", ""))
                     : new Foreign(
-                            "%s contains files that do not belong to PostgreSQL, such as %s: set postgresql.data_dir to another path, or move the files away"
-                                    .formatted(data.root(), foreign.getFirst().getFileName()));
+                            unusable(
+                                    "%s contains files that do not belong to PostgreSQL, such as %s"
+                                            .formatted(
+                                                    data.root(), foreign.getFirst().getFileName()),
+                                    "set postgresql.data_dir to another path, or move the files away"));
         } catch (NotDirectoryException _) {
             return new Foreign(data.notADirectory());
         } catch (IOException e) {
             return new Unreadable(
-                    "could not read data directory %s (%s): make the agent's user its owner"
-                            .formatted(data.root(), Errors.text(e)));
+                    unusable(
+                            "could not read data directory %s (%s)"
+                                    .formatted(data.root(), Errors.text(e)),
+                            "make the agent's user its owner"));
         }
+    }
+
+    private static Finding unusable(String message, String remedy) {
+        return AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(message, remedy);
     }
 
     /// Whether a recorded clone, bootstrap or rewind has not finished.
@@ -102,17 +116,16 @@ public sealed interface DataState {
     /// Returns why no server, crash recovery or rewind may run on the data; empty if they may.
     default Optional<Finding> startObstacle() {
         String interrupted = "an interrupted %s has left the data inconsistent";
-        String message =
+        return Optional.ofNullable(
                 switch (this) {
                     case Filling(boolean byBootstrap) ->
-                            interrupted.formatted(byBootstrap ? "bootstrap" : "clone");
-                    case HalfRewound _ -> interrupted.formatted("rewind");
-                    case UnverifiedCluster(String problem) -> problem;
-                    case PartialCluster(String problem) -> problem;
-                    case Foreign(String problem) -> problem;
+                            unusable(
+                                    interrupted.formatted(byBootstrap ? "bootstrap" : "clone"), "");
+                    case HalfRewound _ -> unusable(interrupted.formatted("rewind"), "");
+                    case UnverifiedCluster(Finding problem) -> problem;
+                    case PartialCluster(Finding problem) -> problem;
+                    case Foreign(Finding problem) -> problem;
                     case Empty _, Unreadable _, Recovering _, CompleteCluster _ -> null;
-                };
-        return Optional.ofNullable(message)
-                .map(text -> AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(text, ""));
+                });
     }
 }

@@ -123,8 +123,8 @@ public final class DataStore {
         }
         creation.seenEmpty();
         return new LocalPostgres.NoData(
-                state instanceof DataState.UnverifiedCluster(String problem)
-                        ? problem
+                state instanceof DataState.UnverifiedCluster(Finding problem)
+                        ? problem.text()
                         : replacementObstacle(state).map(Finding::text).orElse(null));
     }
 
@@ -137,9 +137,9 @@ public final class DataStore {
     private Optional<Finding> replacementObstacle(DataState state) {
         return switch (state) {
             case DataState.Empty _, DataState.Filling _ -> Optional.empty();
-            case DataState.Unreadable(String problem) -> Optional.of(unusable(problem));
-            case DataState.Foreign(String problem) -> Optional.of(unusable(problem));
-            case DataState.PartialCluster(String problem) -> Optional.of(unusable(problem));
+            case DataState.Unreadable(Finding problem) -> Optional.of(problem);
+            case DataState.Foreign(Finding problem) -> Optional.of(problem);
+            case DataState.PartialCluster(Finding problem) -> Optional.of(problem);
             case DataState.UnverifiedCluster _,
                     DataState.Recovering _,
                     DataState.HalfRewound _,
@@ -148,7 +148,8 @@ public final class DataStore {
                             unusable(
                                     "data directory "
                                             + data.root()
-                                            + " is not empty and will not be overwritten"));
+                                            + " is not empty and will not be overwritten",
+                                    ""));
         };
     }
 
@@ -159,11 +160,11 @@ public final class DataStore {
             return unwritable;
         }
         return switch (state()) {
-            case DataState.Unreadable(String problem) -> Optional.of(unusable(problem));
-            case DataState.Foreign(String problem) -> Optional.of(unusable(problem));
+            case DataState.Unreadable(Finding problem) -> Optional.of(problem);
+            case DataState.Foreign(Finding problem) -> Optional.of(problem);
             case DataState.Empty _
                     when Files.isSymbolicLink(data.root()) && !Files.exists(data.root()) ->
-                    Optional.of(unusable(data.notADirectory()));
+                    Optional.of(data.notADirectory());
             default -> Optional.empty();
         };
     }
@@ -177,7 +178,7 @@ public final class DataStore {
         }
         return Optional.of(
                 unusable(
-                        "%s is not writable for user %s: change its owner"
+                        "%s is not writable for user %s"
                                 .formatted(
                                         Files.exists(data.root())
                                                 ? "data directory " + data.root()
@@ -185,11 +186,12 @@ public final class DataStore {
                                                         + data.root()
                                                         + ": "
                                                         + existing,
-                                        System.getProperty("user.name"))));
+                                        System.getProperty("user.name")),
+                        "change its owner"));
     }
 
-    private static Finding unusable(String message) {
-        return AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(message, "");
+    private static Finding unusable(String message, String remedy) {
+        return AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(message, remedy);
     }
 
     /// Whether a task of this agent is filling the directory.
@@ -325,9 +327,9 @@ public final class DataStore {
         } catch (IOException e) {
             return Optional.of(
                     AlarmCode.OTHER.finding(
-                            "could not save the certificates and keys of this host (%s): make one of these locations writable, or free space there"
+                            "could not save the certificates and keys of this host (%s)"
                                     .formatted(Errors.text(e)),
-                            ""));
+                            "make one of these locations writable, or free space there"));
         }
     }
 
@@ -560,7 +562,8 @@ public final class DataStore {
                     unusable(
                             "data directory "
                                     + data.root()
-                                    + " contains an interrupted clone or a restored backup: move the files away, or delete its .intent file to use the data"));
+                                    + " contains an interrupted clone or a restored backup",
+                            "move the files away, or delete its .intent file to use the data"));
         }
         return replacementObstacle(state).or(() -> DataRemoval.tooManyFailures(data));
     }

@@ -1,5 +1,7 @@
 package io.tamada.pg.format;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
@@ -154,9 +156,10 @@ public final class DataDirectory {
         }
     }
 
-    /// Returns the message for a `data_dir` that is a file or a dangling link.
-    public String notADirectory() {
-        return root + " is not a directory: set postgresql.data_dir to another path";
+    /// Returns the finding for a `data_dir` that is a file or a dangling link.
+    public Finding notADirectory() {
+        return AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(
+                root + " is not a directory", "set postgresql.data_dir to another path");
     }
 
     /// Returns why a non-empty directory contains no cluster that could be started.

@@ -42,30 +42,28 @@ public final class Programs {
         if (OwnUser.isRoot()) {
             return Optional.of(
                     AlarmCode.START_FAILED.finding(
-                            "PostgreSQL cannot run as root: start the agent as the user that "
-                                    + "owns the data directory",
-                            ""));
+                            "PostgreSQL cannot run as root",
+                            "start the agent as the user that owns the data directory"));
         }
         Optional<Finding> missing =
                 binaries.missing("postgres").or(() -> binaries.missing("pg_controldata"));
         if (missing.isPresent()) {
             return missing;
         }
+        return checkMajorVersion(data, binaries.versionNow(runner));
+    }
+
+    /// Finds data that this version of the binaries cannot start.
+    public static Optional<Finding> checkMajorVersion(DataDirectory data, PgVersion installed) {
         PgVersion ofData = data.version();
-        PgVersion installed = binaries.versionNow(runner);
         if (ofData.isKnown() && installed.isKnown() && installed.major() != ofData.major()) {
             return Optional.of(
                     AlarmCode.START_FAILED.finding(
-                            "data directory "
-                                    + data.root()
-                                    + " was initialized by PostgreSQL "
-                                    + ofData.majorText()
-                                    + ", but the binaries are version "
-                                    + installed.majorText()
-                                    + ": set postgresql.bin_dir to the binaries of version "
-                                    + ofData.majorText()
-                                    + " or upgrade the data",
-                            ""));
+                            "data directory %s was initialized by PostgreSQL %s, but the binaries are version %s"
+                                    .formatted(
+                                            data.root(), ofData.majorText(), installed.majorText()),
+                            "set postgresql.bin_dir to the binaries of version %s or upgrade the data"
+                                    .formatted(ofData.majorText())));
         }
         return Optional.empty();
     }

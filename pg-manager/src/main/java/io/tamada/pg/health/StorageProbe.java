@@ -179,12 +179,8 @@ final class StorageProbe implements AutoCloseable {
         } catch (IOException e) {
             return Optional.of(
                     AlarmCode.STORAGE_FAULT.finding(
-                            "could not write to the disk of "
-                                    + place
-                                    + " ("
-                                    + Errors.text(e)
-                                    + "): free up space or repair the storage",
-                            ""));
+                            "could not write to the disk of " + place + " (" + Errors.text(e) + ")",
+                            "free up space or repair the storage"));
         }
     }
 

@@ -140,9 +140,8 @@ final class SlotCopyCheck {
                         AlarmCode.LOGICAL_SLOT_LOST.finding(
                                 "logical slots "
                                         + unverified
-                                        + " were copied too recently to be verified: a consumer that cannot "
-                                        + "resume from its slot must be reinitialized",
-                                ""));
+                                        + " were copied too recently to be verified",
+                                "a consumer that cannot resume from its slot must be reinitialized"));
     }
 
     synchronized void copied(Collection<String> names) {

@@ -1,18 +1,17 @@
 package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.UnusualFile;
 import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.source.RemoteWal;
+import io.tamada.pg.source.RepairCheck;
 import io.tamada.pg.source.SourceDataDirectory;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -30,65 +30,50 @@ import java.util.stream.Stream;
 /// `--dry-run` skips every write, and so does not find problems of the target directory.
 record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
 
-    private static final System.Logger LOG = System.getLogger(RewindObstacles.class.getName());
+    private static final String REPAIR = "rewind";
     private static final int NAMES_PER_QUERY = 200;
-
-    private interface Check {
-        Optional<Finding> obstacle(RewindObstacles of) throws IOException, SQLException;
-    }
 
     /// Returns the first obstacle, and changes nothing. A check that cannot be carried out is
     /// skipped.
     static Optional<Finding> find(DataDirectory data, RewindSource source, ServerAddress address) {
-        return first(
-                data,
-                source,
-                address,
-                List.of(
-                        RewindObstacles::checkLinksIntoDataDirectory,
-                        RewindObstacles::checkNewTablespaces,
-                        RewindObstacles::checkTargetFiles,
-                        RewindObstacles::checkSourceFiles,
-                        RewindObstacles::checkFreeSpace));
+        return withSession(data, source, address, RewindObstacles::checkAll);
     }
 
     /// Checks only the free space, which shrinks when WAL is saved.
     static Optional<Finding> findLackOfSpace(
             DataDirectory data, RewindSource source, ServerAddress address) {
-        return first(data, source, address, List.of(RewindObstacles::checkFreeSpace));
+        return withSession(
+                data, source, address, checks -> RepairCheck.first(REPAIR, checks::checkFreeSpace));
     }
 
-    private static Optional<Finding> first(
-            DataDirectory data, RewindSource source, ServerAddress address, List<Check> checks) {
-        try (RemoteSession session = source.asRewind(address, SourceDataDirectory.TIMEOUT)) {
-            return new RewindObstacles(data, new SourceDataDirectory(session)).first(checks);
-        } catch (SQLException e) {
-            logSkipped(e);
-            return Optional.empty();
-        }
+    private static Optional<Finding> withSession(
+            DataDirectory data,
+            RewindSource source,
+            ServerAddress address,
+            Function<RewindObstacles, Optional<Finding>> checks) {
+        return RepairCheck.first(
+                REPAIR,
+                () -> {
+                    try (RemoteSession session =
+                            source.asRewind(address, SourceDataDirectory.TIMEOUT)) {
+                        return checks.apply(
+                                new RewindObstacles(data, new SourceDataDirectory(session)));
+                    }
+                });
     }
 
-    private Optional<Finding> first(List<Check> checks) {
-        for (Check check : checks) {
-            try {
-                Optional<Finding> obstacle = check.obstacle(this);
-                if (obstacle.isPresent()) {
-                    return obstacle;
-                }
-            } catch (IOException | UncheckedIOException | SQLException e) {
-                logSkipped(e);
-            }
-        }
-        return Optional.empty();
+    private Optional<Finding> checkAll() {
+        return RepairCheck.first(
+                REPAIR,
+                this::checkLinksIntoDataDirectory,
+                this::checkNewTablespaces,
+                this::checkTargetFiles,
+                this::checkSourceFiles,
+                this::checkFreeSpace);
     }
 
-    /// The message includes the remedy.
-    private static Optional<Finding> obstacle(String message) {
-        return Optional.of(ServerAlarms.REWIND_FAILED.finding(message, ""));
-    }
-
-    private static void logSkipped(Exception e) {
-        LOG.log(System.Logger.Level.INFO, "Skipped a check before the rewind: {0}", Errors.text(e));
+    private static Optional<Finding> obstacle(String message, String remedy) {
+        return Optional.of(ServerAlarms.REWIND_FAILED.finding(message, remedy));
     }
 
     /// Finds a WAL directory or tablespace whose link points into the data directory. `pg_rewind`
@@ -102,7 +87,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
                 return obstacle(
                         "pg_rewind would damage "
                                 + target
-                                + ", because it is inside the data directory: move it elsewhere, and change its link");
+                                + ", because it is inside the data directory",
+                        "move it elsewhere, and change its link");
             }
         }
         return Optional.empty();
@@ -152,13 +138,13 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
             String problem = "the source has a new tablespace in " + location;
             if (data.nameOf(location) != null) {
                 return obstacle(
-                        problem + ", and pg_rewind cannot create one inside the data directory");
+                        problem + ", and pg_rewind cannot create one inside the data directory",
+                        "");
             }
             if (!Files.isDirectory(location)
                     || !Files.isWritable(location)
                     || !DataDirectory.names(location, name -> name.startsWith(version)).isEmpty()) {
-                return obstacle(
-                        problem + ": provide an empty, writable directory there on this host");
+                return obstacle(problem, "provide an empty, writable directory there on this host");
             }
         }
         return Optional.empty();
@@ -188,8 +174,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
                     };
             if (problem != null) {
                 return obstacle(
-                        "pg_rewind would fail, because %s %s: move it out of the data directory"
-                                .formatted(file.path(), problem));
+                        "pg_rewind would fail, because %s %s".formatted(file.path(), problem),
+                        "move it out of the data directory");
             }
         }
         for (Path point : Mounts.below(data.root())) {
@@ -197,7 +183,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
                 return obstacle(
                         "pg_rewind cannot remove the mount point "
                                 + point
-                                + ", which the source lacks: unmount it");
+                                + ", which the source lacks",
+                        "unmount it");
             }
         }
         return Optional.empty();
@@ -214,7 +201,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
                 && source.entries(".").stream()
                         .anyMatch(name -> name.matches("\\.s\\.PGSQL\\.\\d+"))) {
             return obstacle(
-                    "pg_rewind cannot copy the socket in the source's data directory: change its unix_socket_directories");
+                    "pg_rewind cannot copy the socket in the source's data directory",
+                    "change its unix_socket_directories");
         }
         return source.unreadable();
     }
@@ -235,8 +223,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
             return Optional.empty();
         }
         return obstacle(
-                "the source's WAL does not fit into %s: free at least %s MB"
-                        .formatted(wal, Math.ceilDiv(lacking, 1 << 20)));
+                "the source's WAL does not fit into " + wal,
+                "free at least %s MB".formatted(Math.ceilDiv(lacking, 1 << 20)));
     }
 
     /// Returns the size of all that is on the WAL's volume, except the WAL and the default

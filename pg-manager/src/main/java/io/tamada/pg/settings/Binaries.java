@@ -58,18 +58,15 @@ public final class Binaries {
             return Optional.empty();
         }
         Path binDir = settings.get().binDir;
+        String notFound = "executable " + name(program) + " not found ";
         return Optional.of(
-                AlarmCode.OTHER.finding(
-                        "executable "
-                                + name(program)
-                                + (binDir != null
-                                        ? " not found in "
-                                                + binDir
-                                                + ": set postgresql.bin_dir to the directory that contains the "
-                                                + "PostgreSQL binaries"
-                                        : " not found on the PATH: install the PostgreSQL server package or "
-                                                + "set postgresql.bin_dir"),
-                        ""));
+                binDir != null
+                        ? AlarmCode.OTHER.finding(
+                                notFound + "in " + binDir,
+                                "set postgresql.bin_dir to the directory that contains the PostgreSQL binaries")
+                        : AlarmCode.OTHER.finding(
+                                notFound + "on the PATH",
+                                "install the PostgreSQL server package or set postgresql.bin_dir"));
     }
 
     /// Returns the executable; null if there is none.

@@ -33,6 +33,9 @@ public final class SourceCheck {
             "SELECT timeline_id = ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int"
                     + " FROM pg_control_checkpoint()";
 
+    private static final String IS_SUPERUSER =
+            "SELECT rolsuper FROM pg_roles WHERE rolname = current_user";
+
     private final Supplier<ServerSettings> settings;
     private final Logins logins;
 
@@ -120,11 +123,14 @@ public final class SourceCheck {
     private Optional<Finding> refusal(Sql.Target asRewind, RemoteSession replication)
             throws SQLException {
         return isInRecovery(asRewind, replication)
-                ? Optional.of(
-                        AlarmCode.OTHER.finding(
-                                "the source " + asRewind.address().urlForm() + " is in recovery",
-                                ""))
+                ? notReady(asRewind.address(), "is in recovery")
                 : Optional.empty();
+    }
+
+    private static Optional<Finding> notReady(ServerAddress source, String why) {
+        return Optional.of(
+                ServerAlarms.REWIND_FAILED.finding(
+                        "the source " + source.urlForm() + " " + why, ""));
     }
 
     /// A replication connection accepts `SHOW` since PostgreSQL 10. If the result is ambiguous,
@@ -156,28 +162,16 @@ public final class SourceCheck {
             throws SQLException, InterruptedException {
         try (RemoteSession connection = logins.openForRepair(logins.asRewind(address))) {
             if (!"f".equals(connection.one("SELECT pg_is_in_recovery()"))) {
-                return Optional.of(
-                        ServerAlarms.REWIND_FAILED.finding(
-                                "the source " + address.urlForm() + " is in recovery", ""));
+                return notReady(address, "is in recovery");
             }
             if ("t".equals(connection.one(CHECKPOINT_ON_CURRENT_TIMELINE))) {
                 return Optional.empty();
             }
-            boolean superuser =
-                    "t"
-                            .equals(
-                                    connection.one(
-                                            "SELECT rolsuper FROM pg_roles WHERE rolname = current_user"));
-            if (superuser && checkpoint(address, connection)) {
+            if ("t".equals(connection.one(IS_SUPERUSER)) && checkpoint(address, connection)) {
                 return Optional.empty();
             }
         }
-        return Optional.of(
-                ServerAlarms.REWIND_FAILED.finding(
-                        "the source "
-                                + address.urlForm()
-                                + " has not completed a checkpoint since its promotion",
-                        ""));
+        return notReady(address, "has not completed a checkpoint since its promotion");
     }
 
     /// Runs a checkpoint in a second session with a longer timeout. That session uses the driver or

@@ -91,9 +91,9 @@ public record SourceDataDirectory(RemoteSession session) {
             if (ACCESS_DENIED.equals(e.getSQLState())) {
                 return Optional.of(
                         ServerAlarms.REWIND_FAILED.finding(
-                                "the source cannot read all of its data directory (%s): remove that file there, or change its owner"
+                                "the source cannot read all of its data directory (%s)"
                                         .formatted(Sql.problem(e)),
-                                ""));
+                                "remove that file there, or change its owner"));
             }
             throw e;
         }

@@ -98,7 +98,8 @@ final class ServerRestart {
         }
         return problem.map(cause ->
                 ServerAlarms.RESTART_WOULD_FAIL.finding(
-                        "restart refused, the server keeps running: " + cause.message(), ""));
+                        "restart refused, the server keeps running: " + cause.message(),
+                        cause.remedy()));
     }
 
     private StartMode standbyMode(@Nullable Upstream upstream) {
