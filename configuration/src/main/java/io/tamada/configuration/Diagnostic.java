@@ -18,6 +18,11 @@ public record Diagnostic(Severity severity, SourceLocation place, String path, S
         NOTICE
     }
 
+    /// Returns this finding with the given severity.
+    public Diagnostic as(Severity other) {
+        return new Diagnostic(other, place, path, text);
+    }
+
     /// Returns the location, setting name and message on one line.
     @Override
     public String toString() {

@@ -10,11 +10,13 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.DynamicKeys;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -152,6 +154,13 @@ public final class LocalConfiguration {
     /// Returns the source location of a setting, for use in messages.
     public SourceLocation locationOf(String... path) {
         return placed.locationOf(List.of(path));
+    }
+
+    /// Returns `postgresql.data_dir` as an absolute path.
+    public Path dataDir() {
+        return Path.of(Objects.toString(document().at("postgresql", "data_dir"), ""))
+                .toAbsolutePath()
+                .normalize();
     }
 
     public String scope() {

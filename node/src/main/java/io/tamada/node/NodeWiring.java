@@ -49,6 +49,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -273,6 +274,8 @@ final class NodeWiring {
                 new PostgresManager(live.postgres(cluster), time, live::effective);
 
         manager.expect(cluster);
+        manager.useLastArchivedWal(
+                () -> Optional.ofNullable(rehearsals).flatMap(Rehearsals::lastArchivedWal));
         live.useAddressOf(manager);
         return manager;
     }

@@ -253,8 +253,7 @@ public final class PostgresManager implements PostgresControl {
 
         parts.dataProbe.maintain();
         parts.probes.maintain();
-        parts.archive.startChecks(
-                probedState.reported(), probedState.seen(), parts.dataProbe.facts().history());
+        parts.archive.readHistory(probedState.seen());
         if (!fileMaintenance.isRunning()) {
             fileMaintenance.repeat(this::maintainFiles);
         }
@@ -347,6 +346,17 @@ public final class PostgresManager implements PostgresControl {
     @SuppressWarnings({"exports", "InvalidBlockTag"})
     public MemberObservations observations() {
         return parts.probes.observations();
+    }
+
+    /// Sets the source of the last segment that the leader has archived, with which a standby
+    /// checks that it can use the archive. Call this before the engine starts.
+    ///
+    /// For internal use by the HA engine.
+    ///
+    /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
+    public void useLastArchivedWal(Supplier<Optional<String>> segment) {
+        parts.probes.checks().useLastArchivedWal(segment);
     }
 
     /// Whether the data has never been managed by Patroni or Tamada. Both leave a base

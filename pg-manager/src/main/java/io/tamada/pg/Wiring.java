@@ -35,6 +35,7 @@ import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.PersistentSession;
+import io.tamada.pg.sql.SessionLogin;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.task.ServerControl;
 import io.tamada.pg.timeline.LocalLineage;
@@ -43,6 +44,7 @@ import io.tamada.pg.timeline.OriginFile;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 
 /// Connects the entry classes of the packages, each of which builds its own internals. Only the
 /// [PostgresManager] knows this class.
@@ -87,10 +89,12 @@ final class Wiring {
 
     // The objects that only the components use.
     private final EffectiveSettings settings;
+    private final SessionLogin sessionLogin;
     private final PersistentSession session = new PersistentSession(this::openSession);
 
     Wiring(EffectiveSettings settings, TimeSource time) {
         this.settings = settings;
+        sessionLogin = new SessionLogin(time);
         background = new Background(time);
         instance = new PgInstance(settings, ordered::cluster, time, runner);
         DataWriters writers = new DataWriters(instance.data().root(), runner);
@@ -241,7 +245,11 @@ final class Wiring {
 
     private Connection openSession(Sql.Replication kind) throws SQLException {
         Sql.Target local = logins.local().replicating(kind);
-        return creation.isBootstrapping() ? logins.openRestored(local) : Sql.open(local);
+        if (creation.isBootstrapping()) {
+            return logins.openRestored(local);
+        }
+        long started = instance.data().file("postmaster.pid").toFile().lastModified();
+        return sessionLogin.open(local, List.of(settings.get(), started));
     }
 
     private void runCallback(Callbacks.Event event, MemberRole role) {
@@ -254,6 +262,7 @@ final class Wiring {
         archive.close();
 
         dataProbe.close();
+        probes.checks().close();
         changes.close();
         server.close();
         session.close();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Checks that the entries of `pg_hba.conf` admit the agent and the other members, with the code by
 /// which the agent rejects a change of them. It leaves out what [ServerCheck] tries on a running
 /// server.
-final class AccessCheck implements Check {
+final class AccessCheck implements HostCheck {
 
     /// The entries of a primary, and where they come from.
     private record Source(Kind kind, String name, List<String> lines) {}
@@ -31,7 +31,7 @@ final class AccessCheck implements Check {
     }
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         ServerSettings settings = context.settings();
         Source source = settings == null ? null : source(context, settings);
         if (settings == null || source == null) {

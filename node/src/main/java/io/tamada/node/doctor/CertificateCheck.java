@@ -1,12 +1,9 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.model.internal.Values;
 import io.tamada.io.tls.CertificateExpiry;
 import io.tamada.io.tls.PemFiles;
-import io.tamada.node.internal.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -14,12 +11,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Warns before certificates expire. It checks those of the REST API, of the requests to other
 /// members and of the DCS, and their CAs.
-final class CertificateCheck implements Check {
+final class CertificateCheck implements HostCheck {
 
     /// The last usable content of each file, which is what the agent's connections use.
     private final Map<Path, List<X509Certificate>> loaded = new HashMap<>();
@@ -30,28 +26,24 @@ final class CertificateCheck implements Check {
     }
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         LocalConfiguration local = context.local();
         CertificateExpiry all = new CertificateExpiry();
         Map<Path, List<X509Certificate>> authorities = new LinkedHashMap<>();
-        boolean https =
-                DiagnosticContext.file(local.document().section("restapi"), "certfile") != null;
-        for (TlsFiles files : TlsFiles.all(local.dcsSection())) {
+        List<TlsFiles> configured = TlsFiles.all(local);
+        boolean https = configured.getFirst().certificate() != null;
+        for (TlsFiles files : configured) {
             if (!https && !files.section().equals(local.dcsSection())) {
                 continue;
             }
-            ConfigDocument section = local.document().section(files.section());
-            Path own = DiagnosticContext.file(section, files.cert());
+            Path own = files.certificate();
             if (own != null) {
-                Path key =
-                        Objects.requireNonNullElse(
-                                DiagnosticContext.file(section, files.key()), own);
-                String password = Objects.toString(section.at(files.password()), null);
-                all.addChain("the certificate in " + own, certificates(own, key, password));
+                all.addChain(
+                        "the certificate in " + own,
+                        certificates(own, files.key(), files.password()));
             }
-            Path ca = DiagnosticContext.file(section, files.ca());
-            if (ca != null && Values.bool(section.at("verify")).orElse(true)) {
-                authorities.put(ca, certificates(ca, null, null));
+            if (files.ca() != null) {
+                authorities.put(files.ca(), certificates(files.ca(), null, null));
             }
         }
         authorities.forEach((file, bundle) -> all.addAuthorities(file.toString(), bundle));

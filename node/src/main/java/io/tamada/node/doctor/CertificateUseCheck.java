@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// These findings never prevent a start, because the agent rarely knows whether the other side
 /// verifies them.
-final class CertificateUseCheck implements Check {
+final class CertificateUseCheck implements HostCheck {
 
     private static final List<String> ROLES = List.of("superuser", "replication", "rewind");
     private static final String SERVER_FILE = "postgresql.parameters.ssl_cert_file";
@@ -34,7 +34,7 @@ final class CertificateUseCheck implements Check {
     }
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         LocalConfiguration local = context.local();
         ConfigDocument postgresql = context.postgresql();
         Review review =

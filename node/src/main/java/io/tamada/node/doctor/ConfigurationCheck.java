@@ -7,10 +7,10 @@ import io.tamada.ha.model.Finding;
 import java.util.List;
 
 /// Adds a reason and a fix to the findings of the validation and the preflight checks.
-final class ConfigurationCheck implements Check {
+final class ConfigurationCheck implements HostCheck {
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         return context.findings().stream().map(ConfigurationCheck::explained).toList();
     }
 

@@ -22,14 +22,14 @@ import java.util.Optional;
 
 /// Checks that a server can be started from the data directory or created in it, and that there is
 /// a place for the WAL of lost commits.
-public final class DataDirectoryCheck implements Check {
+public final class DataDirectoryCheck implements HostCheck {
 
     private static final String NO_START = "PostgreSQL cannot start on this member";
 
     DataDirectoryCheck() {}
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         ServerSettings settings = context.settings();
         // The preflight checks report both of these.
         if (settings == null || accessProblem(context.dataDir()).isPresent()) {
@@ -63,15 +63,13 @@ public final class DataDirectoryCheck implements Check {
         return List.copyOf(found);
     }
 
-    /// Explains a finding of the agent, whose message may end with a colon and the remedy.
     private static Finding refused(Finding obstacle) {
-        String[] parts = obstacle.message().split(": ", 2);
         return Topic.DATA_DIRECTORY.problem(
-                parts[0],
+                obstacle.message(),
                 "the agent neither starts nor replaces what is in this directory",
-                parts.length > 1
-                        ? parts[1]
-                        : "correct postgresql.data_dir, or move the files away if another member has the data");
+                obstacle.remedy().isEmpty()
+                        ? "correct postgresql.data_dir, or move the files away if another member has the data"
+                        : obstacle.remedy());
     }
 
     static Optional<Finding> otherOwner(Path directory, int user) throws IOException {

@@ -4,20 +4,18 @@ import io.tamada.configuration.DynamicReview;
 import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.model.Versioned;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Checks that this member can use the DCS, and understands the dynamic configuration in it.
-record DcsCheck(DcsProbe probe) implements Check {
+record DcsCheck(DcsProbe probe) implements HostCheck {
 
     private static final String CONSEQUENCE =
             "without the DCS no member can become the leader, and a leader demotes itself when its lease expires";
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         List<Finding> found = new ArrayList<>();
         switch (probe.result()) {
             case ReadResult.Unknown(String problem) -> reportUnreachable(context, problem, found);
@@ -42,7 +40,16 @@ record DcsCheck(DcsProbe probe) implements Check {
                                     "all members use the substituted value",
                                     "correct it with tamadactl edit-config"));
                 }
-                found.addAll(ignoredKeys(view));
+                for (String key :
+                        view.config() == null
+                                ? List.<String>of()
+                                : DynamicReview.ignoredKeys(context.dynamic())) {
+                    found.add(
+                            Topic.STORE.warning(
+                                    "dynamic configuration: " + key,
+                                    "Tamada does not act on this key, even if Patroni does",
+                                    "correct or remove it with tamadactl edit-config"));
+                }
                 PartnerList.check(
                                 context.local().dcsSection(),
                                 context.local().dcsPeers(),
@@ -52,19 +59,6 @@ record DcsCheck(DcsProbe probe) implements Check {
             }
         }
         return found;
-    }
-
-    private static List<Finding> ignoredKeys(ClusterView view) {
-        Versioned<ConfigDocument> stored = view.config();
-        return stored == null
-                ? List.of()
-                : DynamicReview.ignoredKeys(stored.value()).stream()
-                        .map(key ->
-                                Topic.STORE.warning(
-                                        "dynamic configuration: " + key,
-                                        "Tamada does not act on this key, even if Patroni does",
-                                        "correct or remove it with tamadactl edit-config"))
-                        .toList();
     }
 
     private void reportUnreachable(DiagnosticContext context, String problem, List<Finding> found) {

@@ -8,13 +8,21 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.node.internal.LiveSettings;
+import io.tamada.node.internal.PeerClients;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
+import io.tamada.rest.HttpPeerClient;
+import io.tamada.rest.MemberRelay;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +46,7 @@ public record DiagnosticContext(
         @Nullable ClusterView view) {
 
     /// Returns the context of the checks that need only the configuration.
-    static DiagnosticContext of(LocalConfiguration local, TimeSource time) {
+    public static DiagnosticContext of(LocalConfiguration local, TimeSource time) {
         return new DiagnosticContext(
                 local, List.of(), Map.of(), GuardTrial::onThisHost, time, false, null);
     }
@@ -50,8 +58,7 @@ public record DiagnosticContext(
 
     /// Returns the dynamic configuration from the DCS, else the initial one of a new cluster.
     ConfigDocument dynamic() {
-        ClusterView seen = view;
-        Versioned<ConfigDocument> stored = seen == null ? null : seen.config();
+        Versioned<ConfigDocument> stored = view == null ? null : view.config();
         return stored == null ? local.initialDynamicConfig() : stored.value();
     }
 
@@ -90,11 +97,6 @@ public record DiagnosticContext(
                 : value.toString();
     }
 
-    /// Returns the file that a setting names, or null.
-    static @Nullable Path file(ConfigDocument section, String setting) {
-        return section.at(setting) instanceof String name && !name.isBlank() ? Path.of(name) : null;
-    }
-
     /// Returns the name of a setting and the location where it is set.
     String nameAndLocation(String... path) {
         return String.join(".", path) + " (" + local.locationOf(path) + ")";
@@ -115,8 +117,7 @@ public record DiagnosticContext(
     }
 
     Path dataDir() {
-        String directory = text("postgresql", "data_dir");
-        return Path.of(directory == null ? "" : directory).toAbsolutePath().normalize();
+        return local.dataDir();
     }
 
     boolean hasData() {
@@ -128,6 +129,22 @@ public record DiagnosticContext(
         return local.mayInitialize() && !hasData() && (view == null || view.systemId() == null);
     }
 
+    /// Sends `GET` to a member with the agent's own client. Returns null if the TLS files are
+    /// unusable, which [TlsCheck] reports.
+    public MemberRelay.@Nullable Reply get(Peer member, String path, Duration timeout)
+            throws InterruptedException {
+        try (HttpPeerClient client = PeerClients.open(local)) {
+            return client.forward(member, "GET", path, null, Deadline.after(time, timeout));
+        } catch (IOException | IllegalArgumentException _) {
+            return null;
+        }
+    }
+
+    /// Returns the members in the DCS; none if it is unreachable.
+    Collection<MemberStatus> members() {
+        return (view == null ? ClusterView.EMPTY : view).members().values();
+    }
+
     /// Returns the published address of a member's server; null if it has none.
     static @Nullable ServerAddress address(@Nullable MemberStatus member) {
         String url = member == null ? null : member.connUrl();
@@ -137,7 +154,7 @@ public record DiagnosticContext(
     /// Returns the other members' hosts from the DCS, else from the section of the embedded DCS.
     Set<String> otherHosts() {
         Set<String> hosts = new LinkedHashSet<>();
-        for (MemberStatus member : (view == null ? ClusterView.EMPTY : view).members().values()) {
+        for (MemberStatus member : members()) {
             ServerAddress server = address(member);
             if (server != null && !member.name().equals(local.name())) {
                 hosts.addAll(server.hosts());

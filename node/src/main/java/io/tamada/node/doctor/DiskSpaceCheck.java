@@ -13,13 +13,13 @@ import java.util.List;
 
 /// Checks that the disk has room for some WAL and, on a member without data, for a clone of the
 /// leader.
-final class DiskSpaceCheck implements Check {
+final class DiskSpaceCheck implements HostCheck {
 
     private static final long MEGABYTE = 1 << 20;
     private static final long WAL_RESERVE = 256 * MEGABYTE;
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         long clone = cloneBytes(context);
         long missing;
         try {

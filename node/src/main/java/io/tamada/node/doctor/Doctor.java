@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// The list of a member's checks. `tamada doctor` runs it once, and the agent runs those that are
-/// [due][Check#due]. The checks of a running server are listed in
+/// [due][HostCheck#due]. The checks of a running server are listed in
 /// [io.tamada.pg.health.ServerChecks].
 public final class Doctor {
 
-    private static List<Check> checks() {
+    private static List<HostCheck> checks() {
         return List.of(
                 new ConfigurationCheck(),
                 new ProgramsCheck(),
@@ -38,15 +38,15 @@ public final class Doctor {
 
     private Doctor() {}
 
-    static List<Check> checks(Check.Due due) {
+    static List<HostCheck> checks(HostCheck.Due due) {
         return checks().stream().filter(check -> check.due() == due).toList();
     }
 
-    static List<Finding> run(List<Check> checks, DiagnosticContext context)
+    static List<Finding> run(List<HostCheck> checks, DiagnosticContext context)
             throws InterruptedException {
         List<Finding> found = new ArrayList<>();
-        for (Check check : checks) {
-            found.addAll(check.examine(context));
+        for (HostCheck check : checks) {
+            found.addAll(check.run(context));
         }
         return found;
     }
@@ -55,7 +55,7 @@ public final class Doctor {
     /// need neither the DCS nor a server, and never prevent a start or a reload.
     public static List<Diagnostic> notices(LocalConfiguration local) {
         try {
-            return run(checks(Check.Due.ON_LOAD), DiagnosticContext.of(local, new SystemTime()))
+            return run(checks(HostCheck.Due.ON_LOAD), DiagnosticContext.of(local, new SystemTime()))
                     .stream()
                     .map(found ->
                             new Diagnostic(
@@ -81,7 +81,7 @@ public final class Doctor {
                 probe.result() instanceof ReadResult.Seen(var view)
                         ? context.withView(view)
                         : context;
-        List<Finding> found = new ArrayList<>(new DcsCheck(probe).examine(seen));
+        List<Finding> found = new ArrayList<>(new DcsCheck(probe).run(seen));
         found.addAll(run(checks(), seen));
         // Problems first, then in the order of the checks.
         return found.stream()

@@ -24,7 +24,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the lease guard and the watchdog, which stop PostgreSQL when the agent cannot.
-public final class FencingCheck implements Check {
+public final class FencingCheck implements HostCheck {
 
     FencingCheck() {}
 
@@ -56,12 +56,7 @@ public final class FencingCheck implements Check {
     }
 
     private static @Nullable String guardFailure(LocalConfiguration local, GuardTrial guard) {
-        return guardMode(local) == LeaseGuard.Mode.OFF
-                ? null
-                : guard.failure(
-                        Path.of(String.valueOf(local.document().at("postgresql", "data_dir")))
-                                .toAbsolutePath()
-                                .normalize());
+        return guardMode(local) == LeaseGuard.Mode.OFF ? null : guard.failure(local.dataDir());
     }
 
     private static boolean hasWatchdog(LocalConfiguration local) {
@@ -86,7 +81,7 @@ public final class FencingCheck implements Check {
     }
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         List<Finding> found = new ArrayList<>();
         checkLeaseGuard(context, found);
 

@@ -13,7 +13,7 @@ import java.util.Set;
 
 /// Finds ports that other hosts cannot reach, because the listen address is a name that this host
 /// resolves to a loopback address.
-final class LoopbackCheck implements Check {
+final class LoopbackCheck implements HostCheck {
 
     /// A port that the other members connect to.
     ///
@@ -29,7 +29,7 @@ final class LoopbackCheck implements Check {
     }
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         LocalConfiguration local = context.local();
         Set<String> others = context.otherHosts();
         List<Port> ports = new ArrayList<>();

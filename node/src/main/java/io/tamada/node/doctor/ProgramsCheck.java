@@ -1,5 +1,7 @@
 package io.tamada.node.doctor;
 
+import static io.tamada.pg.format.Programs.checkMajorVersion;
+
 import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.keys.PostgresKeys;
@@ -13,6 +15,7 @@ import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.PgVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the PostgreSQL executables, and the commands in the configuration.
-public final class ProgramsCheck implements Check {
+public final class ProgramsCheck implements HostCheck {
 
     /// The executables without which the agent does not start. The others are needed only to create
     /// or repair a data directory.
@@ -30,7 +33,7 @@ public final class ProgramsCheck implements Check {
     ProgramsCheck() {}
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
+    public List<Finding> run(DiagnosticContext context) throws InterruptedException {
         List<Finding> found = new ArrayList<>();
         Programs programs = new Programs(context.local(), context.environment());
         checkVersions(context, programs, found);
@@ -131,30 +134,22 @@ public final class ProgramsCheck implements Check {
                             "a former primary with diverged WAL must be reinitialized to rejoin the cluster",
                             "install it (it is part of the server package), or set use_pg_rewind to false"));
         }
-        PgVersion data = new DataDirectory(context.dataDir()).version();
-        if (data.isKnown() && !data.majorText().equals(version.majorText())) {
-            found.add(
-                    Topic.DATA_DIRECTORY.problem(
-                            "%s was initialized by PostgreSQL %s, but the executables are version %s"
-                                    .formatted(
-                                            context.dataDir(),
-                                            data.majorText(),
-                                            version.majorText()),
-                            "PostgreSQL starts only from a data directory of the same major version",
-                            "set postgresql.bin_dir to the executables of version "
-                                    + data.majorText()));
-        }
+        String why = "PostgreSQL starts only from a data directory of the same major version";
+        checkMajorVersion(new DataDirectory(context.dataDir()), version)
+                .map(other -> Topic.DATA_DIRECTORY.problem(other.message(), why, other.remedy()))
+                .ifPresent(found::add);
     }
 
     private static void checkCommands(
             DiagnosticContext context, Programs programs, List<Finding> found) {
         ConfigDocument postgresql = context.postgresql();
+        Map<String, @Nullable Object> commands = new LinkedHashMap<>();
         if (postgresql.at("callbacks") instanceof Map<?, ?> callbacks) {
-            callbacks.forEach((event, command) ->
-                    checkCommand(programs, "postgresql.callbacks." + event, command, found));
+            callbacks.forEach(
+                    (event, command) -> commands.put("postgresql.callbacks." + event, command));
         }
         for (String key : List.of("pre_promote", "before_stop")) {
-            checkCommand(programs, "postgresql." + key, postgresql.at(key), found);
+            commands.put("postgresql." + key, postgresql.at(key));
         }
         if (postgresql.at("create_replica_methods") instanceof List<?> methods) {
             for (Object method : methods) {
@@ -162,7 +157,7 @@ public final class ProgramsCheck implements Check {
                 if (!name.equals("basebackup")) {
                     Object command =
                             Objects.requireNonNullElse(postgresql.at(name, "command"), name);
-                    checkCommand(programs, "postgresql." + name + ".command", command, found);
+                    commands.put("postgresql." + name + ".command", command);
                 }
             }
         }
@@ -170,15 +165,11 @@ public final class ProgramsCheck implements Check {
         if (settings != null && context.mayBootstrap()) {
             BootstrapSettings.Custom method = settings.bootstrap.custom();
             if (method != null) {
-                checkCommand(
-                        programs,
-                        "bootstrap." + method.name() + ".command",
-                        method.command(),
-                        found);
+                commands.put("bootstrap." + method.name() + ".command", method.command());
             }
-            checkCommand(
-                    programs, "bootstrap.post_bootstrap", settings.bootstrap.postCommand(), found);
+            commands.put("bootstrap.post_bootstrap", settings.bootstrap.postCommand());
         }
+        commands.forEach((setting, command) -> checkCommand(programs, setting, command, found));
     }
 
     private static void checkCommand(

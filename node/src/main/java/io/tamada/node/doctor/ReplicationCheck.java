@@ -1,7 +1,6 @@
 package io.tamada.node.doctor;
 
 import io.tamada.ha.model.ClusterSettings;
-import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.internal.Values;
@@ -13,20 +12,19 @@ import java.util.List;
 
 /// Checks that the parameters which the agent would write give every member a WAL sender and a
 /// replication slot.
-final class ReplicationCheck implements Check {
+final class ReplicationCheck implements HostCheck {
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         ServerSettings settings = context.settings();
         if (settings == null) {
             return List.of();
         }
         Parameters parameters =
                 Parameters.configured(settings, PgVersion.UNKNOWN, MemberRole.PRIMARY);
-        ClusterView view = context.view() == null ? ClusterView.EMPTY : context.view();
         long known =
-                view.members().keySet().stream()
-                        .filter(name -> !name.equals(context.local().name()))
+                context.members().stream()
+                        .filter(member -> !member.name().equals(context.local().name()))
                         .count();
         long standbys = Math.max(known, context.local().dcsPeers().size());
 

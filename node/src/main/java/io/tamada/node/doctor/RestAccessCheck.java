@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /// Finds settings with which requests to the REST API fail: this member refuses commands from other
 /// hosts, or the other members do not trust its certificate.
-final class RestAccessCheck implements Check {
+final class RestAccessCheck implements HostCheck {
 
     @Override
     public Due due() {
@@ -27,7 +27,7 @@ final class RestAccessCheck implements Check {
     }
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         LocalConfiguration local = context.local();
         ConfigDocument section = local.document().section("restapi");
         try {

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Checks the passwords, and the files that contain them.
-final class SecretsCheck implements Check {
+final class SecretsCheck implements HostCheck {
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         List<Finding> found = new ArrayList<>(readableFiles(context.local()));
         ServerSettings settings = context.settings();
         if (settings != null && new LoginRehearsal(settings).lacksPasswordFile()) {

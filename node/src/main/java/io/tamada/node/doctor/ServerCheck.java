@@ -20,7 +20,7 @@ import java.util.Map;
 
 /// Checks that the configured roles can log in to the running servers and have the required
 /// privileges, and runs the agent's [ServerChecks] once.
-final class ServerCheck implements Check {
+final class ServerCheck implements HostCheck {
 
     /// The timeout of the first query, which includes the login. It is longer than the timeout of
     /// the login itself.
@@ -30,7 +30,7 @@ final class ServerCheck implements Check {
             "SELECT current_setting('full_page_writes') = 'on' AND 'on' IN (current_setting('wal_log_hints'), current_setting('data_checksums'))";
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
+    public List<Finding> run(DiagnosticContext context) throws InterruptedException {
         ServerSettings settings = context.settings();
         List<Finding> found = new ArrayList<>();
         if (settings == null) {

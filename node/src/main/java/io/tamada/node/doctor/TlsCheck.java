@@ -1,11 +1,9 @@
 package io.tamada.node.doctor;
 
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.io.tls.PemFiles;
 import io.tamada.io.tls.TlsManagers;
-import io.tamada.node.internal.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,15 +13,14 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /// Loads the certificates and keys as the agent does. [CertificateCheck] reports their expiry.
-final class TlsCheck implements Check {
+final class TlsCheck implements HostCheck {
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) {
+    public List<Finding> run(DiagnosticContext context) {
         List<Finding> found = new ArrayList<>();
-        for (TlsFiles files : TlsFiles.all(context.local().dcsSection())) {
+        for (TlsFiles files : TlsFiles.all(context.local())) {
             try {
                 load(context, files, found);
             } catch (IOException e) {
@@ -39,21 +36,15 @@ final class TlsCheck implements Check {
 
     private static void load(DiagnosticContext context, TlsFiles files, List<Finding> found)
             throws IOException {
-        ConfigDocument section = context.local().document().section(files.section());
-        Path ca = DiagnosticContext.file(section, files.ca());
-        if (ca != null && context.local().flag(true, files.section(), "verify")) {
-            var _ = TlsManagers.trustManager(ca);
+        if (files.ca() != null) {
+            var _ = TlsManagers.trustManager(files.ca());
         }
-        Path certificate = DiagnosticContext.file(section, files.cert());
-        if (certificate == null) {
+        Path certificate = files.certificate();
+        Path key = files.key();
+        if (certificate == null || key == null) {
             return;
         }
-        Path key =
-                Objects.requireNonNullElse(
-                        DiagnosticContext.file(section, files.key()), certificate);
-        var _ =
-                TlsManagers.keyManager(
-                        certificate, key, DiagnosticContext.text(section, files.password()));
+        var _ = TlsManagers.keyManager(certificate, key, files.password());
         for (Certificate each : PemFiles.certificates(certificate)) {
             Instant from = ((X509Certificate) each).getNotBefore().toInstant();
             if (context.time().wall().isBefore(from)) {

@@ -1,16 +1,12 @@
 package io.tamada.node.doctor;
 
-import io.tamada.dcs.Json;
+import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
-import io.tamada.ha.time.Deadline;
-import io.tamada.node.internal.PeerClients;
-import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.MemberRelay;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Reports the cluster's health verdict from this member's running agent, so that `tamada doctor`
 /// never says "no problems found" in an unhealthy cluster.
-final class VerdictCheck implements Check {
+final class VerdictCheck implements HostCheck {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @Override
-    public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
+    public List<Finding> run(DiagnosticContext context) throws InterruptedException {
         ConfigDocument verdict = verdict(context);
         if (!(verdict.at("reasons") instanceof List<?> reasons)
                 || !(firstCause(reasons) instanceof Map<?, ?> first)) {
@@ -51,23 +47,11 @@ final class VerdictCheck implements Check {
         ClusterView view = context.view();
         MemberStatus own = view == null ? null : view.member(context.local().name());
         String url = own == null ? null : own.apiUrl();
-        if (url == null) {
+        if (url == null
+                || !(context.get(new Peer(context.local().name(), url), "/verdict", TIMEOUT)
+                        instanceof MemberRelay.Reply.Answered answer)) {
             return ConfigDocument.EMPTY;
         }
-
-        try (HttpPeerClient client = PeerClients.open(context.local())) {
-
-            return client.forward(
-                                    new Peer(context.local().name(), url),
-                                    "GET",
-                                    "/verdict",
-                                    null,
-                                    Deadline.after(context.time(), TIMEOUT))
-                            instanceof MemberRelay.Reply.Answered(_, _, String text)
-                    ? ConfigDocument.of(Json.parseObject(text))
-                    : ConfigDocument.EMPTY;
-        } catch (IOException | IllegalArgumentException _) {
-            return ConfigDocument.EMPTY;
-        }
+        return ConfigDocument.of(MemberReport.parse(answer.text()).document());
     }
 }

@@ -68,9 +68,7 @@ public final class NodeChecks {
     /// Validation needs no DCS, so it reads the copy of the dynamic configuration that Patroni and
     /// Tamada keep in the data directory.
     private static List<Diagnostic> ignoredStoredKeys(LocalConfiguration configuration) {
-        Path dataDir =
-                Path.of(String.valueOf(configuration.document().at("postgresql", "data_dir")));
-        Path copy = SideFile.DYNAMIC_COPY.of(dataDir);
+        Path copy = SideFile.DYNAMIC_COPY.of(configuration.dataDir());
         List<String> texts;
         try {
             texts =
@@ -102,10 +100,7 @@ public final class NodeChecks {
                         && !file.isBlank()
                         && file.indexOf(0) < 0
                         && Files.notExists(Path.of(file));
-        return missing
-                ? new Diagnostic(
-                        Diagnostic.Severity.NOTICE, found.place(), found.path(), found.text())
-                : found;
+        return missing ? found.as(Diagnostic.Severity.NOTICE) : found;
     }
 
     /// Returns the findings of the validation and the preflight checks.
@@ -184,12 +179,10 @@ public final class NodeChecks {
             return new DoctorReport(Doctor.refused(configuration), redactor);
         }
         List<Diagnostic> findings = findings(configuration, environment, false, found -> found);
-        Path data =
-                Path.of(String.valueOf(configuration.document().at("postgresql", "data_dir")))
-                        .toAbsolutePath();
+
         List<Diagnostic> ports = new Preflight(configuration, environment).checkPorts();
         // A running agent uses the ports itself.
-        if (!ports.isEmpty() && !OwnAgent.isRunning(configuration, data.normalize(), time)) {
+        if (!ports.isEmpty() && !OwnAgent.isRunning(configuration, time)) {
             findings.addAll(ports);
         }
         DiagnosticContext context =
@@ -199,7 +192,7 @@ public final class NodeChecks {
                         environment,
                         guard,
                         time,
-                        RunningPostmaster.of(data).isPresent(),
+                        RunningPostmaster.of(configuration.dataDir()).isPresent(),
                         null);
         return new DoctorReport(Doctor.examine(context, providers), redactor);
     }

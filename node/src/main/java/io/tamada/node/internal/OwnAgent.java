@@ -2,16 +2,13 @@ package io.tamada.node.internal;
 
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.Peer;
-import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.node.doctor.DiagnosticContext;
 import io.tamada.operations.protocol.MemberIdentity;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.RuntimeFiles;
-import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.MemberRelay;
 import io.tamada.rest.RestSettings;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 
 /// Detects whether the agent of this member is already running.
@@ -24,22 +21,19 @@ final class OwnAgent {
     /// Whether an agent runs for this member. The first test is whether a process has the lease
     /// file open. The REST API comes second, because `tamada doctor` is often run when a wrong
     /// address, certificate or password makes it unusable.
-    static boolean isRunning(LocalConfiguration local, Path dataDir, TimeSource time)
+    static boolean isRunning(LocalConfiguration local, TimeSource time)
             throws InterruptedException {
-        return OsProcess.isOpenForWriting(RuntimeFiles.lease(dataDir)) || responds(local, time);
+        return OsProcess.isOpenForWriting(RuntimeFiles.lease(local.dataDir()))
+                || responds(local, time);
     }
 
     /// Whether the configured REST API responds and identifies itself as this member.
     private static boolean responds(LocalConfiguration local, TimeSource time)
             throws InterruptedException {
         String url = RestSettings.of(local.document().section("restapi")).apiUrl();
-        try (HttpPeerClient client = PeerClients.open(local)) {
-            Peer self = new Peer(local.name(), url);
-            return client.forward(self, "GET", "/patroni", null, Deadline.after(time, TIMEOUT))
-                            instanceof MemberRelay.Reply.Answered answer
-                    && MemberIdentity.ofStatus(answer.text()).is(local.scope(), local.name());
-        } catch (IOException | IllegalArgumentException e) {
-            return false;
-        }
+        Peer self = new Peer(local.name(), url);
+        return DiagnosticContext.of(local, time).get(self, "/patroni", TIMEOUT)
+                        instanceof MemberRelay.Reply.Answered answer
+                && MemberIdentity.ofStatus(answer.text()).is(local.scope(), local.name());
     }
 }

@@ -35,6 +35,7 @@ public final class Preflight {
 
     private final LocalConfiguration configuration;
     private final Programs programs;
+    private final Path dataDir;
     private final List<Diagnostic> findings = new ArrayList<>();
 
     /// Creates the checks for a configuration.
@@ -42,6 +43,7 @@ public final class Preflight {
     /// @param environment the process environment
     public Preflight(LocalConfiguration configuration, Map<String, String> environment) {
         this.configuration = configuration;
+        this.dataDir = configuration.dataDir();
         this.programs = new Programs(configuration, environment);
     }
 
@@ -49,22 +51,18 @@ public final class Preflight {
     List<Diagnostic> checkFiles() {
         checkSections();
         int first = findings.size();
-        DataDirectoryCheck.accessProblem(dataDir())
-                .ifPresent(problem -> refuse(problem, "postgresql", "data_dir"));
+        DataDirectoryCheck.accessProblem(dataDir)
+                .ifPresent(problem -> report(true, problem, "postgresql", "data_dir"));
         ProgramsCheck.missingExecutables(configuration, programs).ifPresent(findings::add);
         checkSocketDirectories();
-        if (findings.size() > first && ServerRecord.isRunning(dataDir())) {
+        if (findings.size() > first && ServerRecord.isRunning(dataDir)) {
             // These findings prevent only the next start of PostgreSQL. The running server still
             // needs an agent, so they are not fatal.
-            findings.subList(first, findings.size()).replaceAll(Preflight::notFatal);
+            findings.subList(first, findings.size())
+                    .replaceAll(found -> found.as(Diagnostic.Severity.INVALID));
         }
         checkLogDirectory();
         return List.copyOf(findings);
-    }
-
-    private static Diagnostic notFatal(Diagnostic finding) {
-        return new Diagnostic(
-                Diagnostic.Severity.INVALID, finding.place(), finding.path(), finding.text());
     }
 
     /// Checks that the listen ports are free. A postmaster of this data directory may already use
@@ -72,9 +70,9 @@ public final class Preflight {
     List<Diagnostic> checkPorts() {
         List<Diagnostic> before = List.copyOf(findings);
         checkPort("restapi", "listen");
-        if (!ServerRecord.isRunning(dataDir())
-                && OsProcess.workingIn(dataDir(), ServerIdentity.PROGRAMS).isEmpty()
-                && RunningPostmaster.of(dataDir()).isEmpty()) {
+        if (!ServerRecord.isRunning(dataDir)
+                && OsProcess.workingIn(dataDir, ServerIdentity.PROGRAMS).isEmpty()
+                && RunningPostmaster.of(dataDir).isEmpty()) {
             checkPort("postgresql", "listen");
         }
         configuration
@@ -125,7 +123,7 @@ public final class Preflight {
         String[] setting = {"postgresql", "parameters", "unix_socket_directories"};
         Object given = configuration.document().at(setting);
         // The dynamic configuration of an existing cluster may have changed since bootstrap.dcs.
-        boolean certain = given != null || !Files.exists(dataDir().resolve("PG_VERSION"));
+        boolean certain = given != null || !Files.exists(dataDir.resolve("PG_VERSION"));
         if (given == null) {
             given =
                     configuration
@@ -133,7 +131,7 @@ public final class Preflight {
                             .at("postgresql", "parameters", "unix_socket_directories");
         }
         boolean runsInitdb = configuration.mayInitialize() && text("bootstrap", "method") == null;
-        if (given == null && runsInitdb && !Files.exists(dataDir())) {
+        if (given == null && runsInitdb && !Files.exists(dataDir)) {
             given = defaultSocketDirectories();
         }
         for (String each : given == null ? new String[0] : given.toString().split(",")) {
@@ -179,7 +177,8 @@ public final class Preflight {
         if (directory != null && !directory.isBlank()) {
             Path path = Path.of(directory);
             if (!Files.isDirectory(path) || !Files.isWritable(path)) {
-                refuse(
+                report(
+                        true,
                         "'"
                                 + directory
                                 + "' is not a directory that "
@@ -203,11 +202,6 @@ public final class Preflight {
         problems.forEach(problem -> report(none, problem, path));
     }
 
-    private Path dataDir() {
-        String directory = text("postgresql", "data_dir");
-        return Path.of(directory == null ? "" : directory).toAbsolutePath().normalize();
-    }
-
     private @Nullable String text(String... path) {
         Object value = configuration.document().at(path);
         return value == null ? null : value.toString();
@@ -215,10 +209,6 @@ public final class Preflight {
 
     private static String user() {
         return "user '" + System.getProperty("user.name", "?") + "'";
-    }
-
-    private void refuse(String text, String... path) {
-        report(true, text, path);
     }
 
     /// Adds a finding.

@@ -42,14 +42,19 @@ final class PeerRehearsal {
             ConfigDocument postgresql,
             LoginRehearsal logins) {}
 
+    /// How often a login is repeated although nothing is known to have changed. A password can
+    /// expire, and a key file can be replaced, without a trace in the member's status.
+    private static final Duration LOGIN_INTERVAL = Duration.ofHours(1);
+
     private interface Attempt {
         Rehearsal run() throws InterruptedException;
     }
 
     private final PeerRoutes routes;
+    private final long createdNanos;
     private final Map<Route, RefusedPassword> passwords;
     private final Map<Route, RouteSchedule> trials = new ConcurrentHashMap<>();
-    private MemberReport report = MemberReport.unreachable("not queried");
+    private volatile MemberReport report = MemberReport.unreachable("not queried");
 
     /// The last access version that the member has reported. It is remembered, because a server
     /// that has just started reports none.
@@ -60,6 +65,7 @@ final class PeerRehearsal {
     PeerRehearsal(PeerRoutes routes, Map<Route, RefusedPassword> passwords) {
         this.routes = routes;
         this.passwords = passwords;
+        createdNanos = routes.time().nanos();
         trials.put(Route.STATUS, new RouteSchedule(Route.STATUS));
     }
 
@@ -200,6 +206,7 @@ final class PeerRehearsal {
                         passwordFile);
         PeerRoutes.Login guarded =
                 server -> password.logIn(peer.name(), configuration, () -> login.run(server));
+        long hour = (routes.time().nanos() - createdNanos) / LOGIN_INTERVAL.toNanos();
         boolean cutOff =
                 own.view().leader().isHeldBy(peer.name())
                         && !report.sendsTo(own.status().member().name());
@@ -213,8 +220,18 @@ final class PeerRehearsal {
                                 String.valueOf(member.connUrl()),
                                 passwordFile,
                                 password.generation()),
-                        List.of(String.valueOf(report.postmasterStart()), cutOff));
-        attempt(peer, route, circumstances, () -> confirmedLogin(guarded, own, member, peer));
+                        List.of(String.valueOf(report.postmasterStart()), cutOff, hour));
+        RouteSchedule trial = trials.get(route);
+        // While nothing changes, a bare connection is enough to notice a new firewall rule.
+        boolean unchanged = trial != null && trial.hasSucceededIn(circumstances);
+        attempt(
+                peer,
+                route,
+                circumstances,
+                () ->
+                        unchanged && PeerRoutes.acceptsConnections(member)
+                                ? Rehearsal.OK
+                                : confirmedLogin(guarded, own, member, peer));
     }
 
     /// Tries a login. A failure is reported only if the server has not been stopped or promoted

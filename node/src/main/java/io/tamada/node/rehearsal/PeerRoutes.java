@@ -1,6 +1,7 @@
 package io.tamada.node.rehearsal;
 
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -8,8 +9,13 @@ import io.tamada.operations.protocol.Rehearsal;
 import io.tamada.operations.protocol.Rehearsal.Result;
 import io.tamada.pg.source.ExpectedServer;
 import io.tamada.pg.source.LoginRehearsal;
+import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.rest.MemberRelay;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -70,6 +76,22 @@ record PeerRoutes(MemberRelay relay, TimeSource time) {
                     (code == 401 || code == 403 ? Result.REFUSED : Result.UNREACHABLE)
                             .because(code + " " + text.lines().findFirst().orElse(""));
         };
+    }
+
+    /// Whether a member's server accepts a TCP connection. Nothing is sent over it.
+    static boolean acceptsConnections(MemberStatus member) {
+        ServerAddress address = ServerAddress.ofUrl(String.valueOf(member.connUrl()));
+        if (address == null) {
+            return false;
+        }
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(
+                    new InetSocketAddress(address.host(), address.firstPort()),
+                    (int) TIMEOUT.toMillis());
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /// Tries a login. The result stays pending if the server is starting or has no free connection,

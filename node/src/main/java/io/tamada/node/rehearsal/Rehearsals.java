@@ -8,7 +8,6 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.port.PlatformThreads;
@@ -17,15 +16,14 @@ import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.operations.protocol.MemberObservations.Rehearsed;
 import io.tamada.operations.protocol.Rehearsal;
 import io.tamada.operations.protocol.Rehearsal.Route;
-import io.tamada.pg.archive.ArchiveAccessCheck;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -52,7 +50,6 @@ public final class Rehearsals implements AutoCloseable {
     private final Function<ClusterSettings, ConfigDocument> postgresql;
     private final PeerRoutes routes;
     private final Map<Route, RefusedPassword> passwords;
-    private final ArchiveAccessCheck archive;
 
     private final Map<MemberName, PeerRehearsal> peers = new ConcurrentHashMap<>();
     private final ExecutorService threads =
@@ -77,7 +74,7 @@ public final class Rehearsals implements AutoCloseable {
                         new RefusedPassword(node.time()),
                         Route.REWIND,
                         new RefusedPassword(node.time()));
-        archive = new ArchiveAccessCheck(node.time());
+
         configuredAt = node.time().wall();
     }
 
@@ -157,13 +154,6 @@ public final class Rehearsals implements AutoCloseable {
             before = snapshot(status, view, before);
             boolean logins = loginsAllowedAt.hasPassed();
             rehearsal.run(before, member, logins);
-            if (view.leader().isHeldBy(name)) {
-                archive.update(
-                        before.logins().settings(),
-                        status.settings(),
-                        status.postgres(),
-                        rehearsal.lastArchivedWal());
-            }
             pause(change, logins ? rehearsal.untilDue() : TICK);
         }
     }
@@ -199,26 +189,30 @@ public final class Rehearsals implements AutoCloseable {
         changed();
     }
 
-    /// Returns the problems that this standby has found with its upstream and the WAL archive. An
-    /// open replication connection survives a change of the password or the access rules, so a
-    /// refused login would otherwise show only in a failover.
+    /// Returns the problems that this standby has found with its upstream. An open replication
+    /// connection survives a change of the password or the access rules, so a refused login would
+    /// otherwise show only in a failover.
     public List<Finding> findings() {
-        HaStatus status = node.status();
-        MemberName upstream = PeerRehearsal.streamsFrom(status);
+        MemberName upstream = PeerRehearsal.streamsFrom(node.status());
         PeerRehearsal peer = upstream == null ? null : peers.get(upstream);
         Rehearsed login = peer == null ? null : peer.results().get(Route.REPLICATION);
-        List<Finding> all = new ArrayList<>();
-        if (login != null && login.outcome().result() == Rehearsal.Result.REFUSED) {
-            all.add(
-                    AlarmCode.REPLICATION_LOGIN_REFUSED.finding(
-                            "a new replication connection to %s is refused: %s"
-                                    .formatted(upstream, login.outcome().error()),
-                            "correct postgresql.authentication.replication, the role or pg_hba before the stream is interrupted"));
+        if (login == null || login.outcome().result() != Rehearsal.Result.REFUSED) {
+            return List.of();
         }
-        if (status.postgres() instanceof LocalPostgres.Standby) {
-            all.addAll(archive.findings());
-        }
-        return all;
+        return List.of(
+                AlarmCode.REPLICATION_LOGIN_REFUSED.finding(
+                        "a new replication connection to %s is refused: %s"
+                                .formatted(upstream, login.outcome().error()),
+                        "correct postgresql.authentication.replication, the role or pg_hba before the stream is interrupted"));
+    }
+
+    /// Returns the last segment that the leader has archived, if another member leads and reports
+    /// one.
+    public Optional<String> lastArchivedWal() {
+        return Optional.ofNullable(node.status().view())
+                .map(ClusterView::leaderName)
+                .map(peers::get)
+                .map(PeerRehearsal::lastArchivedWal);
     }
 
     /// Adds the fields for the status document.
@@ -232,6 +226,5 @@ public final class Rehearsals implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
-        archive.close();
     }
 }

@@ -64,6 +64,11 @@ final class RouteSchedule {
                 || (!current.equals(tried) && !isRefusedLogin(published));
     }
 
+    /// Whether the last attempt has succeeded, and nothing has changed since.
+    synchronized boolean hasSucceededIn(Circumstances current) {
+        return failures == 0 && current.equals(tried);
+    }
+
     /// Returns the time until the next attempt if nothing changes; negative if it is overdue.
     synchronized long nanosUntilDue(long now) {
         return dueNanos - now;

@@ -46,7 +46,7 @@ class CertificateCheckTest {
                         .replace("EXPIRED", expired.both().toString());
         time.advance(Duration.ofMinutes(1));
         return check
-                .examine(
+                .run(
                         DiagnosticContext.of(
                                 new ConfigurationReader(
                                                 ShelfConfiguration.write(directory, text),

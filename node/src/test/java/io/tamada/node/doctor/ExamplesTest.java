@@ -42,7 +42,7 @@ class ExamplesTest {
         LocalConfiguration local = new ConfigurationReader(file, Map.of(), stores).read();
         assertThat(local.findings()).isEmpty();
         DiagnosticContext context = DiagnosticContext.of(local, new ManualTime());
-        assertThat(new AccessCheck().examine(context)).isEmpty();
-        assertThat(new ReplicationCheck().examine(context)).isEmpty();
+        assertThat(new AccessCheck().run(context)).isEmpty();
+        assertThat(new ReplicationCheck().run(context)).isEmpty();
     }
 }

@@ -37,6 +37,19 @@ class RouteScheduleTest {
     }
 
     @Test
+    void only_a_success_under_the_same_circumstances_saves_the_next_login() {
+        RouteSchedule.Circumstances up =
+                new RouteSchedule.Circumstances("first", List.of(), List.of("up"));
+        assertThat(trial.hasSucceededIn(up)).isFalse();
+        attempts(1, Rehearsal.OK, "first", () -> "up");
+        assertThat(trial.hasSucceededIn(up)).isTrue();
+        attempts(1, Rehearsal.OK, "first", () -> "restarted");
+        assertThat(trial.hasSucceededIn(up)).isFalse();
+        attempts(1, UNREACHABLE, "first", () -> "up");
+        assertThat(trial.hasSucceededIn(up)).isFalse();
+    }
+
+    @Test
     void a_refused_login_is_retried_early_only_after_the_settings_change() {
         assertThat(attempts(3600, REFUSED, "first", () -> second)).isEqualTo(3);
         assertThat(trial.published()).isEqualTo(REFUSED);

@@ -3,7 +3,6 @@ package io.tamada.pg.archive;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.action.Actions;
@@ -28,7 +27,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that the agent does with the WAL archive. Thread-safe.
@@ -39,8 +37,7 @@ public final class Archive implements AutoCloseable {
     private final ArchivedHistory history;
     private final UnmarkedSegments unmarked;
     private final BacklogArchiver delivery;
-    private final ArchiveGapCheck check;
-    private final ArchiveStallCheck supply;
+
     private final RestoreCommandWatch requests;
     private final RestoreScript script;
     private final IncompleteSegments incomplete;
@@ -71,8 +68,6 @@ public final class Archive implements AutoCloseable {
         history = new ArchivedHistory(background, instance, commands);
         unmarked = new UnmarkedSegments(instance, commands);
         delivery = new BacklogArchiver(background, instance, commands, actions);
-        check = new ArchiveGapCheck(background, instance, commands);
-        supply = new ArchiveStallCheck(background, instance.data(), commands);
         script = new RestoreScript(instance.data(), instance.postmaster(), actions);
         requests = new RestoreCommandWatch(background, instance, script, commands, logins, role);
         incomplete = new IncompleteSegments(instance.data());
@@ -80,15 +75,9 @@ public final class Archive implements AutoCloseable {
 
     // Methods that are called in every HA cycle. They return immediately.
 
-    /// Starts the background checks of the archive that are due.
-    ///
-    /// @param reported the state that the server itself has reported
-    /// @param seen the same state, completed from the server's files
-    public void startChecks(
-            LocalPostgres reported, LocalPostgres seen, @Nullable TimelineHistory own) {
-        supply.update(reported);
+    /// Asks the archive in the background which timelines it has, if that is due.
+    public void readHistory(LocalPostgres seen) {
         history.update(seen);
-        check.update(seen, own, instance.clusterSettings());
     }
 
     /// Watches the `restore_command` of a standby, and archives the WAL that was left unarchived at
@@ -106,9 +95,7 @@ public final class Archive implements AutoCloseable {
     }
 
     public List<Finding> problems() {
-        return Stream.of(delivery.problems(), check.problems(), supply.problems())
-                .flatMap(List::stream)
-                .toList();
+        return delivery.problems();
     }
 
     // Starts and promotions.

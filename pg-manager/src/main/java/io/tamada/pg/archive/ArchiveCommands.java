@@ -212,11 +212,6 @@ final class ArchiveCommands {
         return ServerShell.command(data, command, name, data.walDirectory().resolve(name), log());
     }
 
-    /// Whether this `restore_command` returns a file.
-    boolean canRestore(String command, String name) throws IOException, InterruptedException {
-        return lookUp(command, name).succeeded();
-    }
-
     CommandResult lookUp(String command, String name) throws IOException, InterruptedException {
         return tryRestore(data, command, name, instance.settings().startTimeout);
     }

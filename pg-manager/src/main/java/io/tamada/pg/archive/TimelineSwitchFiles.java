@@ -18,10 +18,11 @@ import java.util.stream.Stream;
 ///   the switch. Segments are archived in order, so any backlog includes that segment
 /// @param earlier a sample of the segments before the switch, at doubling distances
 /// @param later the first segment of the new timeline
-record TimelineSwitchFiles(int timeline, List<String> needed, List<String> earlier, String later) {
+public record TimelineSwitchFiles(
+        int timeline, List<String> needed, List<String> earlier, String later) {
 
     /// Returns the files for each switch, oldest first.
-    static List<TimelineSwitchFiles> of(
+    public static List<TimelineSwitchFiles> of(
             TimelineHistory written, Timeline current, long segmentSize) {
         TimelineHistory history = written.effective();
         List<TimelineHistory.Switch> switches = history.switches();

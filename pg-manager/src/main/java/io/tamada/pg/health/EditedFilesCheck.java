@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /// Reports configuration files that someone has edited, because the agent will overwrite them.
-record EditedFilesCheck(Supplier<List<Path>> files) implements ServerCheck {
+record EditedFilesCheck(Supplier<List<Path>> files) implements Check<CheckedServer> {
 
     private static final AlarmCode CODE =
             AlarmCode.warning("configuration_file_edited", "Configuration file was edited");

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the [Locales] of the data. That takes a login to every database, so each is examined once
 /// after a start or a reload of the server.
-final class LocaleCheck implements ServerCheck {
+final class LocaleCheck implements Check<CheckedServer> {
 
     private static final System.Logger LOG = System.getLogger(LocaleCheck.class.getName());
 
@@ -70,8 +70,7 @@ final class LocaleCheck implements ServerCheck {
             state = "";
         }
         if (!now.equals(state) || server.now().isAfter(retry)) {
-            List<String> databases =
-                    server.sql().call(session -> ServerCondition.firstColumn(session, DATABASES));
+            List<String> databases = server.column(DATABASES);
             state = now;
             found.keySet().removeIf(name -> !name.equals(CLUSTER) && !databases.contains(name));
             retry =

@@ -2,11 +2,11 @@ package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
+import io.tamada.pg.sql.DriverSession;
+import io.tamada.pg.sql.RemoteSession.Row;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -48,32 +48,26 @@ record Locales(List<Finding> findings, boolean unversioned) {
     static Locales ofDatabases(Connection server) throws SQLException {
         List<Finding> findings = new ArrayList<>();
         boolean unversioned = false;
-        try (Statement statement = server.createStatement();
-                ResultSet rows = statement.executeQuery(DATABASES)) {
-            while (rows.next()) {
-                String consequence = "its server refuses connections to a database";
-                for (String libc : List.of(rows.getString(2), rows.getString(3))) {
-                    // The parameter is checked with setlocale(), as a database's locale is.
-                    if (!isBuiltIn(libc)
-                            && fails(
-                                    server,
-                                    "SELECT set_config('lc_time', %s, true)"
-                                            .formatted(Sql.literal(libc)))) {
-                        findings.add(missing(libc, consequence));
-                    }
+        for (Row row : new DriverSession(server).rows(DATABASES)) {
+            String consequence = "its server refuses connections to a database";
+            for (String libc : List.of(row.text(1), row.text(2))) {
+                // The parameter is checked with setlocale(), as a database's locale is.
+                if (!isBuiltIn(libc)
+                        && fails(
+                                server,
+                                "SELECT set_config('lc_time', %s, true)"
+                                        .formatted(Sql.literal(libc)))) {
+                    findings.add(missing(libc, consequence));
                 }
-                String locale = rows.getString(4);
-                String recorded = rows.getString(5);
-                if (recorded == null) {
-                    unversioned |= sortsByLibrary(locale);
-                } else {
-                    String actual =
-                            Sql.one(
-                                    server,
-                                    "SELECT pg_database_collation_actual_version(%s::oid)"
-                                            .formatted(rows.getString(1)));
-                    compare("a database", locale, recorded, actual, findings);
-                }
+            }
+            String locale = row.text(3);
+            String recorded = row.get(4);
+            if (recorded == null) {
+                unversioned |= sortsByLibrary(locale);
+            } else {
+                String query = "SELECT pg_database_collation_actual_version(%s::oid)";
+                String actual = Sql.one(server, query.formatted(row.text(0)));
+                compare("a database", locale, recorded, actual, findings);
             }
         }
         return new Locales(findings, unversioned);
@@ -83,23 +77,17 @@ record Locales(List<Finding> findings, boolean unversioned) {
     static Locales ofCollations(Connection database) throws SQLException {
         List<Finding> findings = new ArrayList<>();
         boolean unversioned = false;
-        try (Statement statement = database.createStatement();
-                ResultSet rows = statement.executeQuery(COLLATIONS)) {
-            while (rows.next()) {
-                String locale = rows.getString(3);
-                String recorded = rows.getString(4);
-                if (fails(database, "SELECT 'a'::text < 'b' COLLATE " + rows.getString(2))) {
-                    findings.add(missing(locale, "queries that use a collation fail there"));
-                } else if (recorded == null) {
-                    unversioned |= sortsByLibrary(locale);
-                } else {
-                    String actual =
-                            Sql.one(
-                                    database,
-                                    "SELECT pg_collation_actual_version(%s::oid)"
-                                            .formatted(rows.getString(1)));
-                    compare("a collation", locale, recorded, actual, findings);
-                }
+        for (Row row : new DriverSession(database).rows(COLLATIONS)) {
+            String locale = row.text(2);
+            String recorded = row.get(3);
+            if (fails(database, "SELECT 'a'::text < 'b' COLLATE " + row.text(1))) {
+                findings.add(missing(locale, "queries that use a collation fail there"));
+            } else if (recorded == null) {
+                unversioned |= sortsByLibrary(locale);
+            } else {
+                String query = "SELECT pg_collation_actual_version(%s::oid)";
+                String actual = Sql.one(database, query.formatted(row.text(0)));
+                compare("a collation", locale, recorded, actual, findings);
             }
         }
         return new Locales(findings, unversioned);

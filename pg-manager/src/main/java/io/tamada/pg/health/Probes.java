@@ -148,7 +148,7 @@ public final class Probes {
         }
         health.update(seen);
         standbys.update(seen, instance.clusterSettings());
-        checks.update(reported);
+        checks.update(reported, instance.clusterSettings(), history(reported));
         Lsn redo = reported.running() == null ? null : details.redo();
         last =
                 new Result(
@@ -188,6 +188,10 @@ public final class Probes {
     /// Returns the history of a running server's timeline; null if unknown.
     public @Nullable TimelineHistory history(LocalPostgres seen) {
         return stateReader.history(seen);
+    }
+
+    public ServerChecks checks() {
+        return checks;
     }
 
     public void taskBegins(PostgresTask task) {

@@ -4,12 +4,8 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.operations.protocol.MemberObservations;
-import io.tamada.pg.settings.ServerSettings;
-import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
+import io.tamada.pg.sql.RemoteSession.Row;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds the settings of `default_transaction_read_only` under which the server refuses writes as a
 /// primary. The agent's sessions turn the parameter off, so it is read from the files and the
 /// catalog. A read-only role is normal, and is reported only if it owns a database.
-final class ReadOnlyCheck implements ServerCheck {
+final class ReadOnlyCheck implements Check<CheckedServer> {
     private static final String PARAMETER = "default_transaction_read_only";
 
     private static final String QUERY =
@@ -61,9 +57,7 @@ final class ReadOnlyCheck implements ServerCheck {
     /// compare it with the primary and knows whether it could be promoted.
     @Override
     public List<Finding> run(CheckedServer server) throws SQLException {
-        List<Finding> found =
-                server.sql()
-                        .call(session -> read(session, server.settings(), server.files().conf()));
+        List<Finding> found = read(server);
         return server.isPrimary() ? found : List.of();
     }
 
@@ -73,23 +67,17 @@ final class ReadOnlyCheck implements ServerCheck {
     }
 
     /// Returns findings for server-wide defaults that do not come from the member's configuration.
-    ///
-    /// @param conf the file that the agent writes
-    private synchronized List<Finding> read(Connection server, ServerSettings settings, Path conf)
-            throws SQLException {
+    private List<Finding> read(CheckedServer server) throws SQLException {
         Set<String> scopes = new TreeSet<>();
         List<String> places = new ArrayList<>();
         String written = "";
         String loaded = "";
-        try (Statement statement = server.createStatement();
-                ResultSet rows = statement.executeQuery(QUERY)) {
-            while (rows.next()) {
-                switch (rows.getString(1)) {
-                    case "loaded" -> loaded = rows.getString(2);
-                    case "file" -> written = rows.getString(2);
-                    case "all" -> places.add("ALTER ROLE ALL");
-                    default -> scopes.add(rows.getString(2));
-                }
+        for (Row row : server.rows(QUERY)) {
+            switch (row.text(0)) {
+                case "loaded" -> loaded = row.text(1);
+                case "file" -> written = row.text(1);
+                case "all" -> places.add("ALTER ROLE ALL");
+                default -> scopes.add(row.text(1));
             }
         }
         // A line that was removed stays in effect until the server loads its files.
@@ -97,10 +85,10 @@ final class ReadOnlyCheck implements ServerCheck {
             file = written;
         }
         loadTime = loaded;
-        if (!file.isEmpty() && !file.equals(conf.toString())) {
+        if (!file.isEmpty() && !file.equals(server.files().conf().toString())) {
             places.add(file);
         }
-        String variant = settings.parameterOfPrimary(PARAMETER);
+        String variant = server.settings().parameterOfPrimary(PARAMETER);
         if (!places.isEmpty()
                 || (variant == null ? !file.isEmpty() : Values.bool(variant).orElse(false))) {
             scopes.add(MemberObservations.WHOLE_SERVER);

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /// Reports the certificates of the server and of the members' logins, and their CAs, before they
 /// expire.
-final class ServerCertificateCheck implements ServerCheck {
+final class ServerCertificateCheck implements Check<CheckedServer> {
 
     private String loaded = "";
     private List<X509Certificate> served = List.of();

@@ -1,146 +1,78 @@
 package io.tamada.pg.health;
 
 import io.tamada.ha.model.Alarm.Severity;
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.time.Deadline;
+import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
-import io.tamada.pg.os.Job;
-import io.tamada.pg.os.JobKind;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.PersistentSession;
-import io.tamada.pg.sql.Sql;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The list of the checks of a running server. The agent runs them in the background on one
-/// schedule, and the doctor runs them [once][#once]. Thread-safe.
-public final class ServerChecks {
+/// The list of the checks of a running server. The agent runs them on a [CheckSchedule], and the
+/// doctor runs them [once][#once]. Thread-safe.
+public final class ServerChecks implements AutoCloseable {
 
     /// The delay before checks run after a change, which keeps the session free during a promotion.
-    /// It is also the interval of a check whose finding may be transient.
     private static final Duration SOON = Duration.ofSeconds(2);
 
-    /// How long a transient finding must last before it is reported. This is enough for standbys to
-    /// connect after a start or a promotion.
-    private static final Duration GRACE = Duration.ofSeconds(15);
+    /// Returns the checks of every server, those for causes before those for their consequences.
+    private static List<Check<CheckedServer>> list(Supplier<List<Path>> editedFiles) {
+        List<Check<CheckedServer>> all = new ArrayList<>(List.of(ServerCondition.values()));
+        all.add(new EditedFilesCheck(editedFiles));
+        all.add(new ReadOnlyCheck());
+        all.add(new ServerCertificateCheck());
+        all.add(new TrustRulesCheck());
+        all.add(new LocaleCheck());
+        all.add(new SynchronousCommitCheck());
+        all.add(new ServerFactsCheck());
+        return all;
+    }
 
-    /// How long a check must keep failing before that is reported. One failure is expected when the
-    /// server stops or is busy during a check.
-    private static final Duration FAILURE_GRACE = JobKind.SERVER_CHECKS.interval().multipliedBy(3);
-
-    /// Returns all checks, those for causes before those for their consequences.
-    private static List<ServerCheck> list(Supplier<List<Path>> editedFiles) {
-        return Stream.<ServerCheck>concat(
-                        Stream.of(ServerCondition.values()),
-                        Stream.of(
-                                new EditedFilesCheck(editedFiles),
-                                new ReadOnlyCheck(),
-                                new ServerCertificateCheck(),
-                                new TrustRulesCheck(),
-                                new LocaleCheck(),
-                                new SynchronousCommitCheck(),
-                                new ServerFactsCheck()))
-                .toList();
+    /// Adds the checks of the archive that apply to this server. Each needs several runs or the
+    /// state of the cluster, so the doctor leaves them to the agent.
+    private List<Check<CheckedServer>> list(
+            LocalPostgres seen, ClusterSettings cluster, @Nullable TimelineHistory history) {
+        List<Check<CheckedServer>> all = list(editedFiles);
+        ArchiveGapCheck.of(seen, settings.get(), cluster, history).ifPresent(all::add);
+        ArchiveStallCheck.of(seen).ifPresent(all::add);
+        ArchiveAccessCheck.of(seen, settings.get(), cluster, lastArchivedWal).ifPresent(all::add);
+        return all;
     }
 
     /// What one run of all checks has found.
     public record Report(List<Finding> findings, MemberObservations observations) {}
 
-    /// A result applies only while this stays the same. The settings are replaced whenever a
-    /// configuration is applied.
-    private record Subject(ServerSettings settings, boolean primary, boolean waitsForStandbys) {}
-
-    /// @param error why the check could not complete; null if it has
-    private record Result(List<Finding> findings, @Nullable String error) {
-
-        static Result of(ServerCheck check, CheckedServer server) throws InterruptedException {
-            try {
-                return new Result(check.run(server), null);
-            } catch (SQLException e) {
-                return new Result(List.of(), Sql.problem(e));
-            } catch (IOException | GeneralSecurityException e) {
-                return new Result(List.of(), Errors.text(e));
-            }
-        }
-    }
-
-    /// One check with its schedule and its last result.
-    private final class Entry {
-        private final ServerCheck check;
-        private Deadline due = Deadline.after(time, SOON);
-
-        /// The current findings, each with the time from which it is reported.
-        private Map<Finding, Deadline> findings = Map.of();
-
-        private boolean completed;
-        private @Nullable String error;
-        private Deadline errorReported = due;
-
-        Entry(ServerCheck check) {
-            this.check = check;
-        }
-
-        /// A check that could not complete keeps its findings.
-        void record(Result result) {
-            if (error == null) {
-                errorReported = Deadline.after(time, FAILURE_GRACE);
-            }
-            error = result.error();
-            completed = error == null;
-            if (!completed) {
-                return;
-            }
-            Deadline reported =
-                    Deadline.after(time, check.mayBeTransient() ? GRACE : Duration.ZERO);
-            Map<Finding, Deadline> before = findings;
-            findings = new LinkedHashMap<>();
-            result.findings()
-                    .forEach(each -> findings.put(each, before.getOrDefault(each, reported)));
-            if (check.mayBeTransient() && !findings.isEmpty()) {
-                due = due.within(SOON);
-            }
-        }
-    }
-
+    private final CheckSchedule<CheckedServer> schedule;
     private final TimeSource time;
-    private final Job quickJob;
-    private final Job slowJob;
     private final Supplier<ServerSettings> settings;
     private final ConfigFiles files;
     private final Logins logins;
     private final PersistentSession sql;
     private final Supplier<List<Path>> editedFiles;
     private final StalledStandbys stalls = new StalledStandbys();
-
-    /// Empty while no server runs.
-    private List<Entry> entries = List.of();
-
+    private Supplier<Optional<String>> lastArchivedWal = Optional::empty;
     private @Nullable Instant started;
-    private @Nullable Subject subject;
 
     /// The server that answered the last probe; null if none did.
-    private LocalPostgres.@Nullable Server answered;
+    private @Nullable CheckedServer answered;
 
     private int reloads;
     private List<String> stalled = List.of();
@@ -158,8 +90,7 @@ public final class ServerChecks {
         this.sql = sql;
         this.editedFiles = editedFiles;
         time = background.time();
-        quickJob = background.job(JobKind.SERVER_CHECKS);
-        slowJob = background.job(JobKind.SLOW_SERVER_CHECKS);
+        schedule = new CheckSchedule<>(background, SOON);
     }
 
     /// Runs every check now, on the server that these settings describe.
@@ -175,110 +106,82 @@ public final class ServerChecks {
                         Integer.parseInt(String.valueOf(sql.one("SHOW server_version_num"))),
                         primary,
                         primary && !"".equals(sql.one("SHOW synchronous_standby_names")),
+                        false,
                         0,
                         now);
         List<Finding> findings = new ArrayList<>();
         Map<String, String> errors = new LinkedHashMap<>();
         MemberObservations.Builder observations = MemberObservations.builder();
-        for (ServerCheck check : list(List::of)) {
-            Result result = Result.of(check, server);
-            // A single run cannot show whether a transient condition lasts.
-            result.findings()
-                    .forEach(found ->
-                            findings.add(
-                                    found.isCritical() && check.mayBeTransient()
-                                            ? found.as(Severity.WARNING)
-                                            : found));
+        for (Check<CheckedServer> check : list(List::of)) {
+            CheckSchedule.Result result = CheckSchedule.Result.of(check, server);
+            for (Finding found : result.findings()) {
+                // A single run cannot show whether a transient condition lasts.
+                boolean unconfirmed = found.isCritical() && check.mayBeTransient();
+                findings.add(unconfirmed ? found.as(Severity.WARNING) : found);
+            }
             if (result.error() != null) {
                 errors.put(check.id(), result.error());
             }
             check.addTo(observations);
         }
-        findings.addAll(failures(errors));
+        findings.addAll(CheckSchedule.failures(errors));
         return new Report(findings, observations.build());
     }
 
+    /// Sets the source of the last segment that the leader has archived, which a standby tries to
+    /// fetch. Call it before the first [#update].
+    public synchronized void useLastArchivedWal(Supplier<Optional<String>> segment) {
+        lastArchivedWal = segment;
+    }
+
     /// Records the result of a probe.
-    public synchronized void update(LocalPostgres seen) {
+    ///
+    /// @param history the history of the server's timeline; null if it is unknown
+    public synchronized void update(
+            LocalPostgres seen, ClusterSettings cluster, @Nullable TimelineHistory history) {
         stalled = stalls.update(seen, time.nanos());
-        LocalPostgres.Server server = seen.running();
-        answered = server;
-        if (server == null) {
-            if (!(seen instanceof LocalPostgres.Unresponsive)) {
-                started = null;
-                entries = List.of();
-            }
+        answered = null;
+        if (seen instanceof LocalPostgres.Unresponsive) {
             return;
         }
-        if (!server.postmasterStart().equals(started)) {
-            started = server.postmasterStart();
-            entries = list(editedFiles).stream().map(Entry::new).toList();
+        LocalPostgres.Server server = seen.running();
+        if (server == null || !server.postmasterStart().equals(started)) {
+            schedule.update(List.of(), "");
         }
-        Subject now =
-                new Subject(
-                        settings.get(),
-                        seen instanceof LocalPostgres.Primary,
-                        seen instanceof LocalPostgres.Primary primary
-                                && !primary.synchronousStandbyNames().isEmpty());
-        if (!now.equals(subject)) {
-            subject = now;
-            entries.forEach(entry -> entry.due = Deadline.after(time, SOON));
+        if (server != null) {
+            started = server.postmasterStart();
+            CheckedServer now =
+                    new CheckedServer(
+                            settings.get(),
+                            files,
+                            logins,
+                            sql,
+                            server.version(),
+                            seen instanceof LocalPostgres.Primary,
+                            seen instanceof LocalPostgres.Primary primary
+                                    && !primary.synchronousStandbyNames().isEmpty(),
+                            seen instanceof LocalPostgres.Standby standby && standby.isStreaming(),
+                            reloads,
+                            time.wall());
+            answered = now;
+            // The settings are replaced whenever a configuration is applied.
+            schedule.update(
+                    list(seen, cluster, history),
+                    List.of(now.settings(), now.isPrimary(), now.waitsForStandbys()));
         }
     }
 
     /// Starts the checks that are due. Returns immediately.
     public synchronized void maintain() {
-        if (answered != null && subject != null) {
-            start(quickJob, false, subject, answered.version());
-            start(slowJob, true, subject, answered.version());
+        if (answered != null) {
+            schedule.start(answered);
         }
     }
 
-    /// Makes all checks due soon, because the server has reloaded its configuration.
+    /// Makes the checks due soon, because the server has reloaded its configuration.
     public synchronized void reloaded() {
         reloads++;
-        entries.forEach(entry -> entry.due = entry.due.within(SOON));
-    }
-
-    private void start(Job job, boolean slow, Subject checked, int version) {
-        List<Entry> due =
-                entries.stream()
-                        .filter(entry -> entry.check.isSlow() == slow && entry.due.hasPassed())
-                        .toList();
-        if (due.isEmpty() || !job.isDue()) {
-            return;
-        }
-        Deadline next =
-                Deadline.after(
-                        time,
-                        (slow ? JobKind.SLOW_SERVER_CHECKS : JobKind.SERVER_CHECKS).interval());
-        due.forEach(entry -> entry.due = next);
-        CheckedServer server =
-                new CheckedServer(
-                        checked.settings(),
-                        files,
-                        logins,
-                        sql,
-                        version,
-                        checked.primary(),
-                        checked.waitsForStandbys(),
-                        reloads,
-                        time.wall());
-        job.poll(
-                Duration.ZERO,
-                () -> {
-                    Map<Entry, Result> results = new HashMap<>();
-                    for (Entry entry : due) {
-                        results.put(entry, Result.of(entry.check, server));
-                    }
-                    record(checked, results);
-                });
-    }
-
-    private synchronized void record(Subject checked, Map<Entry, Result> results) {
-        if (checked.equals(subject)) {
-            results.forEach(Entry::record);
-        }
+        schedule.runSoon();
     }
 
     /// Returns which checks completed last time, and their results.
@@ -288,18 +191,13 @@ public final class ServerChecks {
     public synchronized MemberObservations observations(boolean noDefaults) {
         MemberObservations.Builder all = MemberObservations.builder();
         all.stalledStandbys = stalled;
-        Set<String> completed = new LinkedHashSet<>();
-        for (Entry entry : entries) {
-            entry.check.addTo(all);
-            if (entry.completed) {
-                completed.add(entry.check.id());
-            }
-        }
+        schedule.addTo(all);
         if (noDefaults && all.asynchronousCommit == null) {
-            completed.add(MemberObservations.COMMIT_CHECK);
+            all.checked =
+                    Stream.concat(all.checked.stream(), Stream.of(MemberObservations.COMMIT_CHECK))
+                            .toList();
             all.asynchronousCommit = List.of();
         }
-        all.checked = List.copyOf(completed);
         return all.build();
     }
 
@@ -308,33 +206,12 @@ public final class ServerChecks {
         return observations(false).applyDelay() != null;
     }
 
-    public synchronized List<Finding> findings() {
-        List<Finding> all = new ArrayList<>();
-        Map<String, String> errors = new LinkedHashMap<>();
-        for (Entry entry : entries) {
-            entry.findings.forEach((finding, reported) -> {
-                if (reported.hasPassed()) {
-                    all.add(finding);
-                }
-            });
-            if (entry.error != null && entry.errorReported.hasPassed()) {
-                errors.put(entry.check.id(), entry.error);
-            }
-        }
-        all.addAll(failures(errors));
-        return all;
+    public List<Finding> findings() {
+        return schedule.findings();
     }
 
-    /// @param errors by the name of the check
-    private static List<Finding> failures(Map<String, String> errors) {
-        return errors.isEmpty()
-                ? List.of()
-                : List.of(
-                        Background.CHECK_FAILED.finding(
-                                "could not check the server for %s: %s"
-                                        .formatted(
-                                                String.join(", ", errors.keySet()),
-                                                errors.values().iterator().next()),
-                                "see the PostgreSQL log; until the check works again, these alarms cannot be raised"));
+    @Override
+    public void close() {
+        schedule.close();
     }
 }

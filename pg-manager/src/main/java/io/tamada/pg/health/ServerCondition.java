@@ -9,12 +9,8 @@ import io.tamada.pg.settings.RunningValue;
 import io.tamada.pg.sql.RequiredStandbys;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
-import io.tamada.pg.sql.XlogNames;
-import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -23,7 +19,7 @@ import java.util.function.IntFunction;
 /// configuration or fails at its job, although no order has failed. Each query returns one message
 /// per problem.
 @SuppressWarnings("ImmutableEnumChecker") // The codes and the queries have no mutable state.
-enum ServerCondition implements ServerCheck {
+enum ServerCondition implements Check<CheckedServer> {
 
     /// Finds invalid lines in the configuration files. With such a line, a reload applies nothing
     /// or skips it, and the next start fails. A parameter that only needs a restart is reported as
@@ -44,7 +40,7 @@ enum ServerCondition implements ServerCheck {
     PARAMETERS(
             AlarmCode.warning("parameter_overridden", "Parameter is overridden"),
             "run ALTER SYSTEM RESET for it and reload, or put the value into postgresql.parameters",
-            (session, server) -> overriddenParameters(session, server.files().conf())),
+            ServerCondition::overriddenParameters),
 
     /// Finds invalid lines in `pg_hba.conf` and `pg_ident.conf`. One such line makes a reload keep
     /// all the old rules. A line that was parsed can have a harmless error, such as `hostssl`
@@ -52,7 +48,7 @@ enum ServerCondition implements ServerCheck {
     ACCESS_RULES(
             AlarmCode.warning("access_rules_not_loaded", "Access rules are not loaded"),
             "correct the line and run tamadactl reload; until then the previous rules apply, and with an invalid pg_hba.conf PostgreSQL would not start",
-            (session, server) -> invalidAccessRules(session, server.version())),
+            ServerCondition::invalidAccessRules),
 
     /// Finds transaction and multixact IDs near wraparound, shortly before which a primary refuses
     /// writes. PostgreSQL warns from the same age on, but only in its log and to the clients.
@@ -126,26 +122,24 @@ enum ServerCondition implements ServerCheck {
             AlarmCode.SLOT_RETAINS_WAL,
             "let its consumer catch up; only if it is gone for good, remove the slot; max_slot_wal_keep_size sets a limit",
             rows(version ->
-                    XlogNames.translate(
-                            version,
-                            """
-                            SELECT 'replication slot ' || slot_name || ' retains more than ' || pg_size_pretty(bytes) || ' of WAL'
-                              FROM pg_replication_slots,
-                                   greatest(pg_size_bytes('1GB'), pg_size_bytes(current_setting('max_wal_size'))) bytes
-                             WHERE CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END
-                                   - restart_lsn > bytes
-                                      AND restart_lsn < (SELECT redo_lsn::pg_lsn FROM pg_control_checkpoint())
-                               AND NOT %s
-                             ORDER BY 1\
-                            """
-                                    .formatted(SqlProbe.invalidated(version))))),
+                    """
+                    SELECT 'replication slot ' || slot_name || ' retains more than ' || pg_size_pretty(bytes) || ' of WAL'
+                      FROM pg_replication_slots,
+                           greatest(pg_size_bytes('1GB'), pg_size_bytes(current_setting('max_wal_size'))) bytes
+                     WHERE CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END
+                           - restart_lsn > bytes
+                              AND restart_lsn < (SELECT redo_lsn::pg_lsn FROM pg_control_checkpoint())
+                       AND NOT %s
+                     ORDER BY 1\
+                    """
+                            .formatted(SqlProbe.invalidated(version)))),
 
     /// Finds that too few synchronous standbys are connected. The placeholder name of
     /// `synchronous_mode_strict` is left to the cluster's verdict, which knows the members.
     SYNCHRONOUS_STANDBYS(
             AlarmCode.COMMITS_BLOCKED,
             "start these standbys, or correct synchronous_standby_names",
-            (session, _) -> blockedCommits(session)),
+            server -> server.sql().call(ServerCondition::blockedCommits)),
 
     /// Finds commits that wait for a synchronous standby. The message names one commit, so the
     /// finding lasts only while that commit waits. PostgreSQL 9.6 does not show this wait, and
@@ -167,11 +161,10 @@ enum ServerCondition implements ServerCheck {
             AlarmCode.warning("logical_decoding_blocked", "Logical decoding is blocked")
                     .after(AlarmCode.SHORT_GRACE),
             "start that standby; if the list is your own, correct it, or set synchronous_mode and manage_synchronized_standby_slots so that it follows the synchronous standbys",
-            (session, server) ->
+            server ->
                     server.version() < 170_000
                             ? List.of()
-                            : firstColumn(
-                                    session,
+                            : server.column(
                                     """
                                     SELECT 'logical decoding of the failover slots waits for slot ' || listed || ' in synchronized_standby_slots, which '
                                       || CASE WHEN s.slot_name IS NULL THEN 'does not exist' WHEN s.slot_type <> 'physical' THEN 'is not physical'
@@ -201,7 +194,7 @@ enum ServerCondition implements ServerCheck {
 
     /// Returns one message for each problem.
     private interface Query {
-        List<String> run(Connection session, CheckedServer server) throws SQLException;
+        List<String> run(CheckedServer server) throws SQLException;
     }
 
     private final AlarmCode code;
@@ -226,9 +219,7 @@ enum ServerCondition implements ServerCheck {
 
     @Override
     public List<Finding> run(CheckedServer server) throws SQLException {
-        return server.sql().call(session -> query.run(session, server)).stream()
-                .map(message -> code.finding(message, remedy))
-                .toList();
+        return query.run(server).stream().map(message -> code.finding(message, remedy)).toList();
     }
 
     private static Query rows(String sql) {
@@ -236,12 +227,10 @@ enum ServerCondition implements ServerCheck {
     }
 
     private static Query rows(IntFunction<String> sqlForVersion) {
-        return (session, server) -> firstColumn(session, sqlForVersion.apply(server.version()));
+        return server -> server.column(sqlForVersion.apply(server.version()));
     }
 
-    /// @param conf the file that the agent writes
-    private static List<String> overriddenParameters(Connection server, Path conf)
-            throws SQLException {
+    private static List<String> overriddenParameters(CheckedServer server) throws SQLException {
         String query =
                 """
                 SELECT DISTINCT s.name, s.setting, s.unit, s.vartype, s.sourcefile, ours.setting
@@ -251,49 +240,31 @@ enum ServerCondition implements ServerCheck {
                   AND theirs.sourcefile LIKE '%%/postgresql.auto.conf' AND lower(theirs.setting) <> lower(ours.setting)
                 WHERE ours.sourcefile = %s AND ours.name <> 'wal_retrieve_retry_interval' ORDER BY 1\
                 """
-                        .formatted(Sql.literal(conf.toString()));
-        List<String> found = new ArrayList<>();
-        try (Statement statement = server.createStatement();
-                ResultSet rows = statement.executeQuery(query)) {
-            while (rows.next()) {
-                var running =
-                        new RunningValue(rows.getString(2), rows.getString(3), rows.getString(4));
-                // The message omits the values, because a command may contain a password.
-                if (!running.matches(rows.getString(6))) {
-                    found.add(
-                            "the configured value of "
-                                    + rows.getString(1)
-                                    + " is overridden by "
-                                    + rows.getString(5));
-                }
-            }
-        }
-        return found;
+                        .formatted(Sql.literal(server.files().conf().toString()));
+        // The message omits the values, because a command may contain a password.
+        return server.rows(query).stream()
+                .filter(row ->
+                        !new RunningValue(row.text(1), row.get(2), row.text(3))
+                                .matches(row.text(5)))
+                .map(row ->
+                        "the configured value of %s is overridden by %s"
+                                .formatted(row.text(0), row.text(4)))
+                .toList();
     }
 
-    private static List<String> invalidAccessRules(Connection server, int version)
-            throws SQLException {
+    private static List<String> invalidAccessRules(CheckedServer server) throws SQLException {
         String query =
                 "SELECT concat_ws(': ', %s || ' line ' || line_number, coalesce(error, 'invalid')) FROM %s WHERE %s IS NULL";
-        boolean includes = version >= 160_000;
+        boolean includes = server.version() >= 160_000;
         List<String> found = new ArrayList<>();
-        if (version >= 100_000) {
-            found.addAll(
-                    firstColumn(
-                            server,
-                            query.formatted(
-                                    includes ? "file_name" : "current_setting('hba_file')",
-                                    "pg_hba_file_rules",
-                                    "type")));
+        if (server.version() >= 100_000) {
+            String file = includes ? "file_name" : "current_setting('hba_file')";
+            found.addAll(server.column(query.formatted(file, "pg_hba_file_rules", "type")));
         }
-        if (version >= 150_000) {
+        if (server.version() >= 150_000) {
+            String file = includes ? "file_name" : "current_setting('ident_file')";
             found.addAll(
-                    firstColumn(
-                            server,
-                            query.formatted(
-                                    includes ? "file_name" : "current_setting('ident_file')",
-                                    "pg_ident_file_mappings",
-                                    "map_name")));
+                    server.column(query.formatted(file, "pg_ident_file_mappings", "map_name")));
         }
         return found.stream().map(ServerMessages::publishable).toList();
     }
@@ -307,16 +278,5 @@ enum ServerCondition implements ServerCheck {
                                 + names
                                 + "' are connected")
                 : List.of();
-    }
-
-    static List<String> firstColumn(Connection server, String query) throws SQLException {
-        List<String> found = new ArrayList<>();
-        try (Statement statement = server.createStatement();
-                ResultSet rows = statement.executeQuery(query)) {
-            while (rows.next()) {
-                found.add(rows.getString(1));
-            }
-        }
-        return found;
     }
 }

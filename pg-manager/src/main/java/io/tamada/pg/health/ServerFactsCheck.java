@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads facts that the cluster's verdict and the other members compare, such as whether this
 /// server would archive WAL and offer TLS as the primary. It has no findings of its own.
-final class ServerFactsCheck implements ServerCheck {
+final class ServerFactsCheck implements Check<CheckedServer> {
 
     private static final String APPLY_DELAY = "recovery_min_apply_delay";
 
@@ -30,15 +30,12 @@ final class ServerFactsCheck implements ServerCheck {
     private static final String PRIMARY_SETTINGS =
             "SELECT coalesce(current_setting(name, true), '') FROM unnest('{archive_mode,archive_command,archive_library,ssl}'::text[]) WITH ORDINALITY p(name, n) ORDER BY n";
 
-    /// Null before the first run has completed.
-    private volatile @Nullable Result last;
-
-    private record Result(
-            boolean archives,
-            boolean offersTls,
-            @Nullable String applyDelay,
-            @Nullable String lastArchived,
-            @Nullable String accessVersion) {}
+    // Each is null until it has been read.
+    private volatile @Nullable Boolean archives;
+    private volatile @Nullable Boolean offersTls;
+    private volatile @Nullable String applyDelay;
+    private volatile @Nullable String lastArchived;
+    private volatile @Nullable String accessVersion;
 
     @Override
     public String id() {
@@ -48,28 +45,18 @@ final class ServerFactsCheck implements ServerCheck {
     @Override
     public List<Finding> run(CheckedServer server) throws SQLException {
         ServerSettings settings = server.settings();
-        List<String> running =
-                server.sql()
-                        .call(session -> ServerCondition.firstColumn(session, PRIMARY_SETTINGS));
+        List<String> running = server.column(PRIMARY_SETTINGS);
         // A promotion cannot change archive_mode.
-        boolean archives =
+        archives =
                 !running.get(0).equals("off")
                         && !(asPrimary(settings, "archive_command", running.get(1))
                                         + asPrimary(settings, "archive_library", running.get(2)))
                                 .isBlank();
-        boolean tls = Values.bool(asPrimary(settings, "ssl", running.get(3))).orElse(false);
-        String delay = server.isPrimary() ? null : applyDelay(server);
-        Result before = last;
-        String archived = before == null ? null : before.lastArchived();
-        String version = before == null ? null : before.accessVersion();
-        try {
-            archived = server.isPrimary() ? server.sql().one(LAST_ARCHIVED) : null;
-            version = accessVersion(server);
-        } finally {
-            // These queries can fail for a role with fewer privileges. The settings are still
-            // known.
-            last = new Result(archives, tls, delay, archived, version);
-        }
+        offersTls = Values.bool(asPrimary(settings, "ssl", running.get(3))).orElse(false);
+        applyDelay = server.isPrimary() ? null : applyDelay(server);
+        // These queries come last, because they can fail for a role with fewer privileges.
+        lastArchived = server.isPrimary() ? server.sql().one(LAST_ARCHIVED) : null;
+        accessVersion = accessVersion(server);
         return List.of();
     }
 
@@ -102,14 +89,11 @@ final class ServerFactsCheck implements ServerCheck {
 
     @Override
     public void addTo(MemberObservations.Builder observations) {
-        Result known = last;
-        if (known != null) {
-            observations.archives = known.archives();
-            observations.offersTls = known.offersTls();
-            observations.applyDelay = known.applyDelay();
-            observations.lastArchivedWal = known.lastArchived();
-            observations.accessVersion = known.accessVersion();
-        }
+        observations.archives = archives;
+        observations.offersTls = offersTls;
+        observations.applyDelay = applyDelay;
+        observations.lastArchivedWal = lastArchived;
+        observations.accessVersion = accessVersion;
     }
 
     private static String asPrimary(ServerSettings settings, String name, String running) {

@@ -3,14 +3,9 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
 import io.tamada.operations.protocol.MemberObservations;
-import java.sql.Connection;
-import java.sql.ResultSet;
+import io.tamada.pg.sql.RemoteSession.Row;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the defaults of `synchronous_commit` under which a commit does not wait for a standby. A
@@ -18,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A subscription has its own default, which is `off`. The publisher discards what the subscriber
 /// has confirmed, so rows that a failover loses are never sent again.
-final class SynchronousCommitCheck implements ServerCheck {
+final class SynchronousCommitCheck implements Check<CheckedServer> {
 
     private static final AlarmCode SUBSCRIPTION =
             AlarmCode.warning(
@@ -44,7 +39,10 @@ final class SynchronousCommitCheck implements ServerCheck {
 
     @Override
     public List<Finding> run(CheckedServer server) throws SQLException {
-        List<String> subscriptions = server.sql().call(session -> read(session, server.version()));
+        List<Row> rows = server.rows(query(server.version()));
+        published = rows.stream().map(row -> row.text(0)).distinct().toList();
+        List<String> subscriptions =
+                rows.stream().map(row -> row.text(1)).filter(name -> !name.isEmpty()).toList();
         return server.waitsForStandbys() ? findings(subscriptions) : List.of();
     }
 
@@ -53,24 +51,10 @@ final class SynchronousCommitCheck implements ServerCheck {
         observations.asynchronousCommit = published;
     }
 
-    /// Returns the quoted names of the enabled subscriptions whose `synchronous_commit` is `off`.
-    /// The value `local` is assumed to be deliberate.
-    private List<String> read(Connection server, int version) throws SQLException {
-        Set<String> scopes = new LinkedHashSet<>();
-        List<String> subscriptions = new ArrayList<>();
-        try (Statement statement = server.createStatement();
-                ResultSet rows = statement.executeQuery(query(version))) {
-            while (rows.next()) {
-                scopes.add(rows.getString(1));
-                if (rows.getString(2) != null) {
-                    subscriptions.add(rows.getString(2));
-                }
-            }
-        }
-        published = List.copyOf(scopes);
-        return subscriptions;
-    }
-
+    /// Returns a query for the scope of each default, with the quoted name of an enabled
+    /// subscription whose `synchronous_commit` is `off`. The value `local` is assumed to be
+    /// deliberate.
+    ///
     /// The query also reads `pg_file_settings`, because a default of the agent's own role hides
     /// that of the server.
     private static String query(int version) {

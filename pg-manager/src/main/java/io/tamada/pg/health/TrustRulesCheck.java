@@ -12,7 +12,7 @@ import java.util.Objects;
 
 /// Reports the `trust` rules that `initdb` has left in an existing cluster. Clients may depend on
 /// them, so the agent does not remove them.
-final class TrustRulesCheck implements ServerCheck {
+final class TrustRulesCheck implements Check<CheckedServer> {
 
     private static final AlarmCode CODE =
             AlarmCode.warning("local_users_trusted", "Every local user is trusted");

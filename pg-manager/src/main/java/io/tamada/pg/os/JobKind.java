@@ -42,11 +42,9 @@ public enum JobKind {
     /// failure is suspected.
     CONNECTION_CHECK(ofMinutes(1)),
 
-    /// Runs the quick `ServerChecks`; sooner after a change.
-    SERVER_CHECKS(ofSeconds(30)),
-
-    /// Runs the slow `ServerChecks`; sooner after a change.
-    SLOW_SERVER_CHECKS(ofSeconds(30)),
+    /// Runs the checks of a `CheckSchedule`; sooner after a change. Each slow check has its own
+    /// job.
+    CHECKS(ofSeconds(30)),
 
     /// On a standby that is stuck at one segment: asks its source for that segment.
     WAL_SUPPLY(ofSeconds(30)),
@@ -54,16 +52,9 @@ public enum JobKind {
     /// On a standby with copies of logical slots: compares them with the leader's slots.
     LOGICAL_SLOT_COPIES(ofSeconds(30)),
 
-    /// On a primary: checks the archive for gaps, and for timelines that were created outside the
-    /// cluster.
-    ARCHIVE_CHECK(ofMinutes(1)),
-
     /// On a standby: asks the archive which timeline numbers are already used. A promotion asks
     /// again.
     ARCHIVE_TIMELINES(ofMinutes(1)),
-
-    /// On a standby leader that reads only the archive: finds out why it does not advance.
-    ARCHIVE_SUPPLY(ofMinutes(1)),
 
     /// Archives the WAL that was left unarchived at a change of roles.
     ARCHIVE_DELIVERY(ofSeconds(3)),
@@ -113,15 +104,7 @@ public enum JobKind {
     TIMELINE_ORIGIN(ZERO),
 
     /// Flushes the removal of `tamada.copied`.
-    COPY_MARK(ZERO),
-
-    // The module `node` starts these, because they need information that only it has.
-
-    /// On a standby: fetches the segment that the leader archived last, until that has worked.
-    ARCHIVE_ACCESS(ofMinutes(1)),
-
-    /// Runs the doctor's periodic checks of the host.
-    HOST_CHECKS(ofSeconds(30));
+    COPY_MARK(ZERO);
 
     private final Duration interval;
 

@@ -21,6 +21,7 @@ import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.guard.Leases;
+import io.tamada.pg.health.ServerChecks;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.testkit.internal.ManualTime;
 import java.io.IOException;
@@ -301,16 +302,17 @@ class ArchiveDeliveryTest extends ServerFixture {
         promote(two);
         awaitArchived(two, fill(two, 1));
         ManualTime time = new ManualTime();
-        ArchiveGapCheck check = TestArchive.check(two, time);
+        ServerParts site = two.site();
+        ServerChecks checks = TestArchive.checks(site, () -> site.settings, time);
         BiFunction<LocalPostgres, Integer, List<Finding>> problems =
                 (seen, confirmed) -> {
                     time.advance(Duration.ofHours(1));
-                    check.update(
+                    checks.update(
                             seen,
-                            two.manager.facts().data().history(),
                             ClusterSettings.of(
-                                    ConfigDocument.of(Map.of("archived_timeline", confirmed))));
-                    return check.problems();
+                                    ConfigDocument.of(Map.of("archived_timeline", confirmed))),
+                            two.manager.facts().data().history());
+                    return TestArchive.findings(checks);
                 };
 
         Files.writeString(asked, "");
@@ -325,7 +327,7 @@ class ArchiveDeliveryTest extends ServerFixture {
             Files.move(file, archive().resolve(file.getFileName()));
         }
         two.await("the alarm", seen -> !problems.apply(seen, 0).isEmpty());
-        assertThat(check.problems().toString())
+        assertThat(checks.findings().toString())
                 .contains("archive_incomplete", last, "archived_timeline=2");
         assertThat(problems.apply(two.primary(), 2)).isEmpty();
 
@@ -337,6 +339,7 @@ class ArchiveDeliveryTest extends ServerFixture {
         two.await(
                 "the alarm for a later timeline",
                 seen -> problems.apply(seen, 0).toString().contains("foreign_timeline"));
+        site.sql.close();
     }
 
     @Test

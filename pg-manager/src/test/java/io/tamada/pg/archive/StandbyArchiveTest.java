@@ -14,8 +14,10 @@ import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.BareServer;
 import io.tamada.pg.ServerFixture;
+import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.guard.Leases;
+import io.tamada.pg.health.ServerChecks;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.testkit.internal.ManualTime;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -137,52 +140,68 @@ class StandbyArchiveTest extends ServerFixture {
                 .toList();
     }
 
+    /// The agent's checks of the standby, on a clock that advances by a minute at each look.
+    private final class Access implements AutoCloseable {
+        private final ManualTime time = new ManualTime();
+        private final ServerParts site = two.site();
+        private ServerSettings settings = site.settings;
+        private final ServerChecks checks = TestArchive.checks(site, () -> settings, time);
+        private volatile String lastArchived = "0000000100000007000000AB";
+
+        Access() {
+            checks.useLastArchivedWal(() -> Optional.of(lastArchived));
+        }
+
+        List<Finding> findings(LocalPostgres seen) {
+            time.advance(Duration.ofMinutes(1));
+            checks.update(seen, ClusterSettings.DEFAULT, null);
+            return TestArchive.findings(checks);
+        }
+
+        String awaitMessage() {
+            return findings(two.await("the finding", seen -> !findings(seen).isEmpty()))
+                    .getFirst()
+                    .message();
+        }
+
+        @Override
+        public void close() {
+            checks.close();
+            site.sql.close();
+        }
+    }
+
     @Test
     void a_standby_reports_that_it_cannot_fetch_what_the_leader_has_archived() throws IOException {
-        ManualTime time = new ManualTime();
-        String segment = "0000000100000007000000AB";
-        ServerSettings settings = two.site().settings;
-        try (ArchiveAccessCheck access = new ArchiveAccessCheck(time)) {
-            two.await(
-                    "the finding",
-                    seen -> {
-                        access.update(settings, ClusterSettings.DEFAULT, seen, segment);
-                        return !access.findings().isEmpty();
-                    });
-            assertThat(access.findings().getFirst().message())
-                    .contains("exit code 1 for " + segment);
+        try (Access access = new Access()) {
+            assertThat(access.awaitMessage()).contains("exit code 1 for " + access.lastArchived);
 
             // The segment arrives late, and by then the leader names one that has not arrived.
-            Files.writeString(archive.resolve(segment), "WAL");
-            String newer = "0000000100000007000000AC";
-            two.await(
-                    "its end",
-                    seen -> {
-                        time.advance(Duration.ofMinutes(1));
-                        access.update(settings, ClusterSettings.DEFAULT, seen, newer);
-                        return access.findings().isEmpty();
-                    });
+            Files.writeString(archive.resolve(access.lastArchived), "WAL");
+            access.lastArchived = "0000000100000007000000AC";
+            two.await("its end", seen -> access.findings(seen).isEmpty());
+        }
+    }
+
+    @Test
+    void a_restore_command_that_always_hangs_is_reported() {
+        two.section.put("recovery_conf", Map.of("restore_command", "sleep 3600"));
+        two.section.put("pg_ctl_timeout", 1);
+        try (Access access = new Access()) {
+            assertThat(access.awaitMessage()).contains("timed out for " + access.lastArchived);
         }
     }
 
     @Test
     void a_segment_that_the_cleanup_may_have_deleted_is_no_fault() {
-        String segment = "0000000100000007000000AB";
-        ServerSettings settings = two.site().settings;
-        try (ArchiveAccessCheck access = new ArchiveAccessCheck(new ManualTime())) {
-            two.await(
-                    "the finding",
-                    seen -> {
-                        access.update(settings, ClusterSettings.DEFAULT, seen, segment);
-                        return !access.findings().isEmpty();
-                    });
+        try (Access access = new Access()) {
+            assertThat(access.awaitMessage()).contains(access.lastArchived);
             two.section.put(
                     "recovery_conf",
                     Map.of("restore_command", restore, "archive_cleanup_command", "true %r"));
+            access.settings = two.site().settings;
 
-            access.update(two.site().settings, ClusterSettings.DEFAULT, two.look(), segment);
-
-            assertThat(access.findings()).isEmpty();
+            assertThat(access.findings(two.look())).isEmpty();
         }
     }
 

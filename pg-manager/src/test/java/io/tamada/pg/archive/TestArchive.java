@@ -1,10 +1,15 @@
 package io.tamada.pg.archive;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
+import io.tamada.pg.health.ServerChecks;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.server.ServerRole;
+import io.tamada.pg.settings.ServerSettings;
+import java.util.List;
+import java.util.function.Supplier;
 
 /// The archive of a test's server, apart from its manager and with a clock of its own.
 final class TestArchive {
@@ -24,11 +29,17 @@ final class TestArchive {
                 site.actions);
     }
 
-    static ArchiveGapCheck check(TestServer server, TimeSource time) {
-        var site = server.site();
-        return new ArchiveGapCheck(
-                new Background(time),
-                site.instance(time),
-                new ArchiveCommands(site.instance(time), site.runner, null));
+    static ServerChecks checks(
+            ServerParts site, Supplier<ServerSettings> settings, TimeSource time) {
+        return new ServerChecks(
+                new Background(time), settings, site.files, site.logins, site.sql, List::of);
+    }
+
+    /// Starts the checks that are due, and returns the findings about the archive so far.
+    static List<Finding> findings(ServerChecks checks) {
+        checks.maintain();
+        return checks.findings().stream()
+                .filter(found -> found.code().id().matches("archive_.*|foreign_timeline"))
+                .toList();
     }
 }

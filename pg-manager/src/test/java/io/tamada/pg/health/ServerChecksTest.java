@@ -17,6 +17,7 @@ import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.ChangeNotifier;
+import io.tamada.pg.sql.SessionLogin;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.ManualTime;
@@ -64,7 +65,7 @@ class ServerChecksTest extends ServerFixture {
                 List.of(codes).toString(),
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
-                    checks(instance).update(seen);
+                    checks(instance).update(seen, ClusterSettings.DEFAULT, null);
                     checks(instance).maintain();
                     return checks(instance).findings().stream()
                             .map(problem -> problem.code().id())
@@ -216,7 +217,7 @@ class ServerChecksTest extends ServerFixture {
                 "asynchronous commit for " + List.of(scopes),
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
-                    checks(instance).update(seen);
+                    checks(instance).update(seen, ClusterSettings.DEFAULT, null);
                     checks(instance).maintain();
                     return List.of(scopes)
                             .equals(checks(instance).observations(false).asynchronousCommit());
@@ -396,6 +397,30 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
+    void an_agent_without_a_session_sends_a_refused_password_less_and_less_often()
+            throws Exception {
+        TestServer server = server("one");
+        server.bootstrap();
+        ServerParts instance = server.site();
+        String stored =
+                String.valueOf(
+                        instance.sql.one("SELECT rolpassword FROM pg_authid WHERE rolname = user"));
+        instance.sql.execute("ALTER ROLE CURRENT_USER PASSWORD 'another'");
+        SessionLogin login = new SessionLogin(time);
+
+        for (int cycle = 0; cycle < 60; cycle++) {
+            assertThatThrownBy(() -> login.open(instance.logins.local(), "first"))
+                    .hasMessageContaining("password authentication failed");
+            time.advance(Duration.ofSeconds(10));
+        }
+        assertThat(logLines(server, "password authentication failed")).isBetween(10L, 15L);
+
+        instance.sql.execute("ALTER ROLE CURRENT_USER PASSWORD " + Sql.literal(stored));
+        login.open(instance.logins.local(), "reloaded").close();
+        instance.sql.close();
+    }
+
+    @Test
     void a_restart_is_pending_after_alter_system_and_a_reload() {
         TestServer server = server("one");
         server.bootstrap();
@@ -437,7 +462,7 @@ class ServerChecksTest extends ServerFixture {
                 "the segment",
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
-                    checks(instance).update(seen);
+                    checks(instance).update(seen, ClusterSettings.DEFAULT, null);
                     checks(instance).maintain();
                     return segment.equals(checks(instance).observations(false).lastArchivedWal());
                 });
@@ -448,7 +473,7 @@ class ServerChecksTest extends ServerFixture {
                 "no segment of a command that discards the WAL",
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
-                    checks(instance).update(seen);
+                    checks(instance).update(seen, ClusterSettings.DEFAULT, null);
                     checks(instance).maintain();
                     return checks(instance).observations(false).lastArchivedWal() == null;
                 });
@@ -495,7 +520,7 @@ class ServerChecksTest extends ServerFixture {
                 "read-only for " + List.of(scopes),
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
-                    checks(instance).update(seen);
+                    checks(instance).update(seen, ClusterSettings.DEFAULT, null);
                     checks(instance).maintain();
                     return List.of(scopes).equals(checks(instance).observations(false).readOnly());
                 });
@@ -641,7 +666,16 @@ class ServerChecksTest extends ServerFixture {
 
     private CheckedServer checked(ServerParts of, int reloads) {
         return new CheckedServer(
-                of.settings, of.files, of.logins, of.sql, 0, true, false, reloads, time.wall());
+                of.settings,
+                of.files,
+                of.logins,
+                of.sql,
+                0,
+                true,
+                false,
+                false,
+                reloads,
+                time.wall());
     }
 
     private static long logLines(TestServer server, String text) throws IOException {

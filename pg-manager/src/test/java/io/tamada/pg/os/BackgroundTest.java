@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class BackgroundTest {
     private final ManualTime time = new ManualTime();
     private final Background background = new Background(time);
-    private final Job job = background.job(JobKind.ARCHIVE_CHECK);
+    private final Job job = background.job(JobKind.ARCHIVE_TIMELINES);
     private final AtomicInteger runs = new AtomicInteger();
 
     private void awaitIdle() throws InterruptedException {
@@ -104,7 +104,7 @@ class BackgroundTest {
                 .singleElement()
                 .satisfies(problem -> {
                     assertThat(problem.code().id()).isEqualTo("check_failed");
-                    assertThat(problem.message()).contains("archive-check", "a defect");
+                    assertThat(problem.message()).contains("archive-timelines", "a defect");
                 });
 
         time.advance(Duration.ofSeconds(1));

@@ -1,11 +1,12 @@
 package io.tamada.node.doctor;
 
 import io.tamada.ha.model.Finding;
+import io.tamada.pg.health.Check;
 import java.util.List;
 
 /// A read-only check of the host and its configuration. To add a check, implement this and list it
 /// in [Doctor].
-interface Check {
+interface HostCheck extends Check<DiagnosticContext> {
 
     /// When the agent runs a check. `tamada doctor` runs all checks.
     enum Due {
@@ -18,7 +19,8 @@ interface Check {
     }
 
     /// Returns the findings; empty if there are none. Completes in bounded time.
-    List<Finding> examine(DiagnosticContext context) throws InterruptedException;
+    @Override
+    List<Finding> run(DiagnosticContext context) throws InterruptedException;
 
     default Due due() {
         return Due.NEVER;
