@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// for some seconds after every primary change.
 final class Differences {
 
+    /// The coordinator cannot write a group's current address into `pg_dist_node`, so queries to
+    /// that group may fail. The alarm quotes the error from Citus. Fix its cause, and the
+    /// coordinator tries again by itself.
     private static final AlarmCode CODE =
             AlarmCode.critical("citus_node_differs", "Citus does not have a group's address");
 

@@ -7,23 +7,37 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The manual has an entry for every alarm and every Prometheus alert, and no others.
 ///
-/// An alarm's entry has the title of its code as its heading. The line below it, with the codes and
-/// their severities, is generated: after a change, rewrite it with `-Dscenarios.rewrite`.
+/// An alarm's entry is generated from the declaration of its code, and from the doc comment of that
+/// constant. After a change, rewrite the page with `-Dscenarios.rewrite`.
 class RunbookTest {
 
     private static final Pattern DECLARATION =
             Pattern.compile(
                     "(?:=|AlarmCode\\s*\\.)\\s*(note|warning|critical)\\(\\s*\"([a-z_]+)\",\\s*\"([^\"]+)\"\\)");
 
-    private static final Pattern ENTRY = Pattern.compile("(?m)^(#+ (.+)\n\n)(Alarm: .+\n\n)?");
+    /// A generated entry, up to the next heading.
+    private static final Pattern ENTRY =
+            Pattern.compile("(?ms)^### ([^\n]+)\n\nAlarm: .*?(?=^#|\\z)");
+
+    /// A new entry is put before this one.
+    private static final String LAST_ENTRY = "### Alarm without a code\n";
+
+    /// A line break within a paragraph or a list item.
+    private static final Pattern WRAP = Pattern.compile("(?<=\\S)\n(?![\n|]|[*-] |\\d+\\. ) *");
+
+    /// @param text the doc comment; empty if the code shares the entry of another
+    private record Code(String id, String severity, String title, String text) {}
 
     private final String runbook = SourceTree.text(Page.FOLDER.resolve("reference/alarms.md"));
     private final String alerts = SourceTree.text(Page.FOLDER.resolve("reference/alerts.md"));
@@ -39,40 +53,63 @@ class RunbookTest {
     }
 
     @Test
-    void every_alarm_has_an_entry() throws IOException {
-        Map<String, Set<String>> codes = codesByTitle();
-        assertThat(find("(?m)^#+ (.+)$", runbook))
-                .as("the headings")
-                .containsOnlyOnceElementsOf(codes.keySet());
+    void the_entries_of_the_alarms_are_generated_from_their_codes() throws IOException {
+        Map<String, String> entries = new TreeMap<>();
+        codes().collect(Collectors.groupingBy(Code::title))
+                .forEach((title, codes) -> entries.put(title, entry(title, codes)));
 
-        String generated =
+        String known =
                 ENTRY.matcher(runbook)
-                        .replaceAll(entry -> {
-                            Set<String> own = codes.get(entry.group(2));
-                            return own == null
-                                    ? "$1"
-                                    : "$1Alarm: " + String.join(", ", own) + "\n\n";
-                        });
+                        .replaceAll(old ->
+                                Matcher.quoteReplacement(
+                                        Objects.toString(entries.remove(old.group(1)), "")));
+        String generated =
+                known.replace(LAST_ENTRY, String.join("", entries.values()) + LAST_ENTRY).strip()
+                        + "\n";
+
+        assertThat(generated).contains("`storage_fault` (critical)", LAST_ENTRY);
+        assertThat(find("(?m)^#+ (.+)$", generated)).as("the headings").doesNotHaveDuplicates();
         if (System.getProperty("scenarios.rewrite") != null) {
             Files.writeString(Page.FOLDER.resolve("reference/alarms.md"), generated);
         } else {
-            assertThat(runbook).contains("`storage_fault` (critical)").isEqualTo(generated);
+            assertThat(runbook).isEqualTo(generated);
         }
     }
 
+    private static String entry(String title, List<Code> codes) {
+        List<String> texts =
+                codes.stream().map(Code::text).filter(text -> !text.isEmpty()).toList();
+        assertThat(texts).as("the doc comments of the codes with the title '%s'", title).hasSize(1);
+        String names =
+                codes.stream()
+                        .map(code -> "`%s` (%s)".formatted(code.id(), code.severity()))
+                        .sorted()
+                        .collect(Collectors.joining(", "));
+        return "### %s\n\nAlarm: %s\n\n%s\n\n".formatted(title, names, texts.getFirst());
+    }
+
     /// Each module declares its own codes, so they are read from the source.
-    private static Map<String, Set<String>> codesByTitle() {
+    private static Stream<Code> codes() {
         return SourceTree.files(
                         SourceTree.TOP,
                         name -> name.endsWith(".java") && name.contains("/src/main/"))
                 .stream()
-                .flatMap(file -> DECLARATION.matcher(SourceTree.text(file)).results())
-                .collect(
-                        Collectors.groupingBy(
-                                code -> code.group(3),
-                                Collectors.mapping(
-                                        code -> "`%s` (%s)".formatted(code.group(2), code.group(1)),
-                                        Collectors.toCollection(TreeSet::new))));
+                .map(SourceTree::text)
+                .flatMap(source ->
+                        DECLARATION.matcher(source).results().map(found -> code(source, found)));
+    }
+
+    private static Code code(String source, MatchResult found) {
+        // Read backwards to the first line of the constant, and then through its comment.
+        List<String> comment =
+                source.substring(0, found.end()).lines().toList().reversed().stream()
+                        .dropWhile(line -> !line.matches(" {4}\\w.*"))
+                        .skip(1)
+                        .takeWhile(line -> line.startsWith("    ///"))
+                        .map(line -> line.replaceFirst(" {4}/// ?", ""))
+                        .toList();
+        String text = WRAP.matcher(String.join("\n", comment.reversed())).replaceAll(" ");
+        return new Code(found.group(2), found.group(1), found.group(3), text);
     }
 
     private static List<String> find(String regex, String text) {

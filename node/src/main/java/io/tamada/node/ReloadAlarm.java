@@ -8,12 +8,20 @@ import java.util.List;
 /// running with its previous configuration, so without the alarm nobody would notice the invalid
 /// files before the next restart.
 final class ReloadAlarm {
+
+    /// The agent could not load its configuration file, or a certificate or key that the file
+    /// names. It keeps running with its previous configuration. **Do not restart it or switch over
+    /// yet,** because it may not start again.
+    ///
+    /// Run `tamadactl reload demo NAME` or read the agent's log to see the cause. Correct it, and
+    /// reload again. The alarm ends when a reload succeeds.
+    private static final AlarmCode CODE = AlarmCode.warning("reload_refused", "Reload was refused");
+
     /// Alarms can be read without authentication, so the text does not quote the configuration.
     private static final Finding PROBLEM =
-            AlarmCode.warning("reload_refused", "Reload was refused")
-                    .finding(
-                            "the last reload failed, so the agent keeps the previous configuration; it may fail to start with the current files",
-                            "run tamadactl reload CLUSTER to see the cause, correct it, and reload again");
+            CODE.finding(
+                    "the last reload failed, so the agent keeps the previous configuration; it may fail to start with the current files",
+                    "run tamadactl reload CLUSTER to see the cause, correct it, and reload again");
 
     private volatile boolean raised;
 

@@ -7,6 +7,10 @@ import java.util.List;
 
 /// The alarm for a password from the sample configurations, which is publicly known.
 final class SamplePasswords {
+
+    /// A password is `change-me`, which anyone can guess. Whoever knows the REST API's password can
+    /// run commands on the host. `tamada --validate-config` names the settings; [rotate
+    /// them](../security.md#rotate-the-rest-and-raft-passwords).
     private static final AlarmCode CODE =
             AlarmCode.warning("unsafe_password", "Password is not safe");
 

@@ -23,8 +23,11 @@ import org.kiwiproject.consul.model.health.Service;
 /// While `register_service` is off, a service is left alone unless this process has managed it.
 final class ServiceRegistration implements AutoCloseable {
 
+    /// The agent cannot register or deregister the member's service. Check the local Consul agent,
+    /// and that `consul.token` has `service:write`.
     private static final AlarmCode CODE =
             AlarmCode.critical("consul_service_differs", "Consul service is wrong");
+
     private static final Duration GRACE = Duration.ofSeconds(15);
     private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);

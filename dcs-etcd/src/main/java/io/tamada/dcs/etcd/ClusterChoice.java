@@ -21,6 +21,16 @@ import org.jspecify.annotations.Nullable;
 /// each other which keys are current. This class is not thread-safe.
 final class ClusterChoice {
 
+    /// An etcd server has a different cluster ID from the etcd cluster that this agent uses. The
+    /// agent does not use that server.
+    ///
+    /// * If it was set up again by mistake, for example with `--initial-cluster-state new`, make it
+    ///   join the etcd cluster.
+    /// * If you have restored it to replace a lost etcd cluster, remove the lost servers from each
+    ///   member's configuration file. Then run `systemctl reload tamada` on each member. The agents
+    ///   accept the new cluster once most of their configured addresses belong to it.
+    /// * If it is the intended DCS and the old one still runs, [move all
+    ///   agents](#the-leader-uses-another-dcs).
     static final AlarmCode FOREIGN =
             AlarmCode.warning("dcs_foreign_server", "DCS server of another cluster");
 

@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// labels are also checked between writes.
 final class Routing {
 
+    /// The agent cannot set the pod's role label or point the Endpoints object at the leader. Grant
+    /// the permission that the alarm names, or check admission policies and `kubernetes.pod_ip`.
     private static final AlarmCode CODE =
             AlarmCode.critical(
                     "kubernetes_routing_differs", "Kubernetes does not route to the member");
+
     private static final Duration GRACE = Duration.ofSeconds(15);
 
     /// The maximum time for which a correction may delay a lease result or a read.

@@ -27,9 +27,14 @@ import org.jspecify.annotations.Nullable;
 final class Membership implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Membership.class.getName());
+
+    /// Someone has removed this voter with `remove-store-server` while it was cut off from the
+    /// others. It joins again by itself as soon as the Raft leader can connect to it, so check the
+    /// firewall of its host.
     private static final AlarmCode REMOVED =
             AlarmCode.warning("dcs_voter_removed", "Voter was removed")
                     .after(AlarmCode.SHORT_GRACE);
+
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
     private static final int PAUSE_MILLIS = 100;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);

@@ -58,6 +58,10 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     /// shorten the log, because the library discards only the entries before the previous one.
     private static final long LOG_BYTES_MAX = 4 << 20;
 
+    /// Files in this member's `raft.data_dir` were lost or damaged, so it does not vote in the
+    /// embedded DCS. Start the other voters. As soon as they form a majority without this member,
+    /// it copies their data. If they have lost their data too, [create a new Raft
+    /// group](../recovery.md#the-raft-majority-is-permanently-lost).
     private static final AlarmCode NOT_VOTING =
             AlarmCode.warning("dcs_voter_without_data", "Voter has no data")
                     .after(Duration.ofMinutes(1));

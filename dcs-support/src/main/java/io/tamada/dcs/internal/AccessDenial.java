@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// outcome of each read here, and includes the result in its `problems()`. Thread-safe.
 public final class AccessDenial {
 
-    /// The DCS rejected the login, or the permission to read.
+    /// The DCS is reachable, but rejects the password, token or role of this member; the message
+    /// has its answer. Correct the DCS section or the permissions in the DCS, and reload the agent.
+    /// Until then the member acts as if the DCS were unreachable.
     public static final AlarmCode CODE =
             AlarmCode.critical("dcs_access_denied", "DCS denies access");
 

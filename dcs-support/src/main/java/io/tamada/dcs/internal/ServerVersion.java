@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// and includes the result in its `problems()`. The servers are asked in the background, and
 /// rarely. Thread-safe.
 public final class ServerVersion {
-    /// A server is older than the backend supports.
+
+    /// A DCS server is older than [the backend supports](../backends.md); the message has both
+    /// versions. Requests may fail, or miss changes. Upgrade the DCS servers.
     public static final AlarmCode TOO_OLD = AlarmCode.warning("dcs_too_old", "DCS is too old");
 
     private static final Pattern NUMBER = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})");

@@ -22,6 +22,18 @@ import org.jspecify.annotations.Nullable;
 /// fail therefore ends the report.
 final class FailedActions {
 
+    /// The agent cannot write or reload the configuration, or change the replication source or the
+    /// synchronous standbys. The alarm names the [rule](decision-table.md) and the error. Fix the
+    /// cause; the agent retries in every HA cycle.
+    private static final AlarmCode ORDER_FAILED =
+            AlarmCode.critical("order_failed", "Action on PostgreSQL keeps failing");
+
+    /// The member can read the DCS but not write a key, so other members see outdated state. The
+    /// alarm has the error. Check the member's permissions, the free space in the DCS and, on
+    /// Kubernetes, that the pod has the member's name and the cluster's labels.
+    private static final AlarmCode WRITE_REFUSED =
+            AlarmCode.critical("dcs_write_refused", "DCS refuses a write");
+
     private static final Duration GRACE = Duration.ofSeconds(15);
     private static final String MEMBER_KEY = "member";
 
@@ -39,13 +51,13 @@ final class FailedActions {
         orders =
                 new Reconciler(
                         time,
-                        AlarmCode.critical("order_failed", "Action on PostgreSQL keeps failing"),
+                        ORDER_FAILED,
                         GRACE,
                         "fix the cause, and the agent will retry automatically");
         writes =
                 new Reconciler(
                         time,
-                        AlarmCode.critical("dcs_write_refused", "DCS refuses a write"),
+                        WRITE_REFUSED,
                         GRACE,
                         "check this member's permissions in the DCS, and the free space there");
     }

@@ -39,12 +39,26 @@ public record UpgradeRecord(
         @Nullable Lsn firstCommit,
         boolean unfenced) {
 
-    /// The alarm of the held standby, which is stopped until the operator decides.
+    /// A major upgrade has left this standby stopped on the old version, so that you can still roll
+    /// back. The cluster therefore has one standby fewer. For the first day this is only a note.
+    /// When you trust the new version, run `tamadactl upgrade demo --finish`. Otherwise [roll
+    /// back](../upgrades.md#failures-and-rollback).
     public static final AlarmCode UNFINISHED =
             AlarmCode.warning("upgrade_unfinished", "Major upgrade is not finished")
                     .after(Duration.ofDays(1));
 
-    /// An upgrade or a rollback has stalled.
+    /// A major upgrade cannot go on. The alarm says whether this member has waited for a minute, or
+    /// whether a step keeps failing. Run `tamadactl upgrade demo --status` to see all members.
+    /// Start the member for which the others are waiting, or correct the error, and the agents
+    /// continue by themselves. If a host is lost for good, run the command that `--status` names.
+    ///
+    /// If the DCS has lost its record of the upgrade, the member cannot tell whether its data still
+    /// belongs to the cluster. Clone it again:
+    ///
+    /// 1. Stop its agent, and move the data directory and `DATA_DIR.upgrade` elsewhere.
+    /// 2. Set `postgresql.bin_dir` to the version that the cluster runs, and delete
+    ///    `DATA_DIR.programs`.
+    /// 3. Start the agent.
     public static final AlarmCode STALLED =
             AlarmCode.critical("upgrade_stalled", "Major upgrade has stalled");
 

@@ -209,10 +209,10 @@ public final class Rehearsals implements AutoCloseable {
     /// Returns the last segment that the leader has archived, if another member leads and reports
     /// one.
     public Optional<String> lastArchivedWal() {
-        return Optional.ofNullable(node.status().view())
-                .map(ClusterView::leaderName)
-                .map(peers::get)
-                .map(PeerRehearsal::lastArchivedWal);
+        ClusterView view = node.status().view();
+        MemberName leader = view == null ? null : view.leaderName();
+        PeerRehearsal peer = leader == null ? null : peers.get(leader);
+        return Optional.ofNullable(peer == null ? null : peer.lastArchivedWal());
     }
 
     /// Adds the fields for the status document.

@@ -19,10 +19,26 @@ import org.jspecify.annotations.Nullable;
 /// A failure is reported only if its target is running; otherwise the target's own failure is the
 /// finding.
 public final class RehearsedRoutes {
+
+    /// While the cluster is healthy, the members test the [requests and logins that a failover will
+    /// need](verdict.md#rehearsals). One of these tests, or *rehearsals*, has failed. The message
+    /// names both members and the error.
+    ///
+    /// The alarm is listed under the member that is involved in most of the failures, so begin
+    /// there. Correct its file or its firewall, and reload its agent. If its REST password differs
+    /// from that of the others, `tamadactl` cannot reload it, so run `systemctl reload tamada` on
+    /// its host.
+    ///
+    /// If nobody can connect to the primary but it still reaches the DCS, it keeps its lease, and
+    /// **there is no automatic failover.** Open its firewall. When commits are waiting or no
+    /// standby receives WAL, the alarm also gives a `tamadactl failover` command that you can run
+    /// instead. In asynchronous mode, that discards the commits that no standby has received.
     public static final AlarmCode REQUEST_FAILS =
             AlarmCode.critical("peer_request_failed", "A rehearsal has failed");
+
     public static final AlarmCode ADDRESS_UNUSABLE =
             AlarmCode.critical("connect_address_unusable", "A rehearsal has failed");
+
     static final AlarmCode REWIND_REFUSED =
             AlarmCode.warning("rewind_login_refused", "A rehearsal has failed");
 

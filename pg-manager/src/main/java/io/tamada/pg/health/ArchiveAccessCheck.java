@@ -22,6 +22,18 @@ import org.jspecify.annotations.Nullable;
 /// nothing once it is promoted.
 final class ArchiveAccessCheck implements Check<CheckedServer> {
 
+    /// The standby could not fetch a WAL segment that the leader has archived: `restore_command`
+    /// has failed twice, or did not finish within `pg_ctl_timeout`. It can still be promoted, but
+    /// `archive_command` would probably fail on that host too.
+    ///
+    /// Set up the backup tool or mount the archive on that host, or correct `restore_command`. To
+    /// see the error, run the command there as PostgreSQL's user. The agent tries again every
+    /// minute.
+    ///
+    /// A streaming standby makes this test once after its start, and again when `restore_command`
+    /// changes. It needs a segment that the leader has archived within the last day, and waits
+    /// until there is one. The test is skipped if `archive_cleanup_command` is set, or if the
+    /// temporary directory has no room for a segment.
     private static final AlarmCode CODE =
             AlarmCode.warning("archive_unreachable", "A standby cannot use the archive");
 

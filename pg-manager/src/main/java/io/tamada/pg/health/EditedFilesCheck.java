@@ -9,6 +9,9 @@ import java.util.function.Supplier;
 /// Reports configuration files that someone has edited, because the agent will overwrite them.
 record EditedFilesCheck(Supplier<List<Path>> files) implements Check<CheckedServer> {
 
+    /// `postgresql.conf`, `pg_hba.conf` or `pg_ident.conf` differs from what the agent wrote. The
+    /// agent overwrites it at the next change, reload or start. Put the change into
+    /// `postgresql.parameters`, `pg_hba` or `pg_ident`, then run `tamadactl reload demo NAME`.
     private static final AlarmCode CODE =
             AlarmCode.warning("configuration_file_edited", "Configuration file was edited");
 

@@ -17,14 +17,17 @@ import java.util.function.IntFunction;
 
 /// The checks that consist of SQL queries. They find a running server that differs from its
 /// configuration or fails at its job, although no order has failed. Each query returns one message
-/// per problem.
+/// per problem. Where a constant declares its own code, its doc comment is the entry in the manual.
 @SuppressWarnings("ImmutableEnumChecker") // The codes and the queries have no mutable state.
 enum ServerCondition implements Check<CheckedServer> {
 
-    /// Finds invalid lines in the configuration files. With such a line, a reload applies nothing
-    /// or skips it, and the next start fails. A parameter that only needs a restart is reported as
-    /// a pending restart instead.
+    /// `postgresql.auto.conf`, `postgresql.base.conf` or an included file has the error that the
+    /// alarm quotes. PostgreSQL skips that line when it reloads, or applies no change at all, and
+    /// its next start would fail. Correct the file, and then run `tamadactl reload demo NAME`.
     FILES(
+            // Finds invalid lines in the configuration files. With such a line, a reload applies
+            // nothing or skips it, and the next start fails. A parameter that only needs a restart
+            // is reported as a pending restart instead.
             AlarmCode.warning("configuration_file_invalid", "Configuration file is invalid"),
             "correct the file and run tamadactl reload; PostgreSQL would not start with it",
             rows(
@@ -35,24 +38,32 @@ enum ServerCondition implements Check<CheckedServer> {
                       AND f.error NOT LIKE '%cannot be changed without restarting%' ORDER BY f.seqno\
                     """)),
 
-    /// Finds parameters that `ALTER SYSTEM` overrides. It takes precedence over `postgresql.conf`,
-    /// and is copied to new standbys.
+    /// Someone has used `ALTER SYSTEM` to give a parameter another value than it has in
+    /// `postgresql.parameters`. Your changes to that parameter therefore have no effect on this
+    /// member. Run `ALTER SYSTEM RESET` for the parameter, and reload. If this member needs a value
+    /// of its own, put it into the member's file.
     PARAMETERS(
+            // Finds parameters that `ALTER SYSTEM` overrides. It takes precedence over
+            // `postgresql.conf`, and is copied to new standbys.
             AlarmCode.warning("parameter_overridden", "Parameter is overridden"),
             "run ALTER SYSTEM RESET for it and reload, or put the value into postgresql.parameters",
             ServerCondition::overriddenParameters),
 
-    /// Finds invalid lines in `pg_hba.conf` and `pg_ident.conf`. One such line makes a reload keep
-    /// all the old rules. A line that was parsed can have a harmless error, such as `hostssl`
-    /// without SSL.
+    /// `pg_hba.conf` or `pg_ident.conf` has an invalid line, so PostgreSQL keeps the rules that it
+    /// loaded last. With an invalid `pg_hba.conf` it would not start. Correct the line, then run
+    /// `tamadactl reload demo NAME`.
     ACCESS_RULES(
+            // Finds invalid lines in `pg_hba.conf` and `pg_ident.conf`. One such line makes a
+            // reload keep all the old rules. A line that was parsed can have a harmless error, such
+            // as `hostssl` without SSL.
             AlarmCode.warning("access_rules_not_loaded", "Access rules are not loaded"),
             "correct the line and run tamadactl reload; until then the previous rules apply, and with an invalid pg_hba.conf PostgreSQL would not start",
             ServerCondition::invalidAccessRules),
 
-    /// Finds transaction and multixact IDs near wraparound, shortly before which a primary refuses
-    /// writes. PostgreSQL warns from the same age on, but only in its log and to the clients.
     WRAPAROUND(
+            // Finds transaction and multixact IDs near wraparound, shortly before which a primary
+            // refuses writes. PostgreSQL warns from the same age on, but only in its log and to the
+            // clients.
             AlarmCode.warning("wraparound_near", "Primary refuses writes"),
             "end old transactions, prepared transactions and unused slots, then run VACUUM in the databases with the highest age(datfrozenxid) or mxid_age(datminmxid)",
             rows(
@@ -62,9 +73,13 @@ enum ServerCondition implements Check<CheckedServer> {
                       AND greatest(age(datfrozenxid), mxid_age(datminmxid)) > 2147483647 - 40000000\
                     """)),
 
-    /// Finds that `max_wal_senders` is exhausted. On its source, the only sign of a refused standby
-    /// is an inactive slot.
+    /// The primary has reached `max_wal_senders`, and a slot has no consumer. The standby or
+    /// subscriber that uses that slot cannot connect. Disconnect one of the clients in
+    /// `pg_stat_replication`, or increase the parameter and restart the members, the standbys
+    /// first.
     WAL_SENDERS(
+            // Finds that `max_wal_senders` is exhausted. On its source, the only sign of a refused
+            // standby is an inactive slot.
             AlarmCode.warning("wal_senders_exhausted", "All WAL senders are in use"),
             "increase max_wal_senders and restart all members, or disconnect a consumer in pg_stat_replication",
             rows(
@@ -155,9 +170,17 @@ enum ServerCondition implements Check<CheckedServer> {
                      ORDER BY query_start, age(backend_xid) DESC, pid LIMIT 1\
                     """)),
 
-    /// Finds slots in `synchronized_standby_slots` that block logical decoding. A failover slot
-    /// sends no change to its consumer until every listed slot has confirmed it.
+    /// The consumers of logical slots with the option `failover` get no changes. They wait for
+    /// every slot in the parameter `synchronized_standby_slots`, and one of those is invalidated or
+    /// has no connected standby.
+    ///
+    /// * If the agent [manages this parameter](slots.md#synchronized_standby_slots), commits are
+    ///   blocked too. Start a standby.
+    /// * If you set it yourself, it probably names the slot of a member that has since become the
+    ///   primary. Correct it, or let the agent manage it.
     DECODING(
+            // Finds slots in `synchronized_standby_slots` that block logical decoding. A failover
+            // slot sends no change to its consumer until every listed slot has confirmed it.
             AlarmCode.warning("logical_decoding_blocked", "Logical decoding is blocked")
                     .after(AlarmCode.SHORT_GRACE),
             "start that standby; if the list is your own, correct it, or set synchronous_mode and manage_synchronized_standby_slots so that it follows the synchronous standbys",
@@ -175,10 +198,19 @@ enum ServerCondition implements Check<CheckedServer> {
                                       AND NOT pg_is_in_recovery() AND EXISTS (SELECT FROM pg_replication_slots WHERE failover)\
                                     """)),
 
-    /// Finds logical slots whose plugin is not in `output_plugin_libraries`. A minor update can
-    /// introduce that parameter, and only the consumer gets the error. A standby's copy of a slot
-    /// is advanced without its plugin. A former primary has an empty list on purpose.
+    /// In recent minor releases of PostgreSQL, such as 17.11 and 18.6, a logical slot can be read
+    /// only if `output_plugin_libraries` lists its plugin. The default is `pgoutput,
+    /// test_decoding`. Add the plugin in `postgresql.parameters`, so that every member has it. The
+    /// slot keeps its position meanwhile.
+    ///
+    /// If a consumer gets the error "may not be used as an output plugin" and there is no such
+    /// alarm, it is connected to a [former primary](slots.md#when-a-consumer-waits). Connect it to
+    /// the present primary.
     PLUGINS(
+            // Finds logical slots whose plugin is not in `output_plugin_libraries`. A minor update
+            // can introduce that parameter, and only the consumer gets the error. A standby's copy
+            // of a slot is advanced without its plugin. A former primary has an empty list on
+            // purpose.
             AlarmCode.warning("output_plugin_not_allowed", "Output plugin is not allowed"),
             "add the plugin to output_plugin_libraries in postgresql.parameters",
             rows(

@@ -15,6 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// has confirmed, so rows that a failover loses are never sent again.
 final class SynchronousCommitCheck implements Check<CheckedServer> {
 
+    /// This cluster replicates synchronously, but it subscribes to another database with the
+    /// default `synchronous_commit = off`. The subscription confirms rows to the publisher before a
+    /// standby has them, so a failover can lose them for good.
+    ///
+    /// In the subscription's database, run `ALTER SUBSCRIPTION name SET (synchronous_commit =
+    /// 'on')`. Each transaction that it applies then waits for a standby. If you accept the risk
+    /// instead, set `'local'`. That ends the alarm, but the line `Health:` still says that commits
+    /// could be lost.
     private static final AlarmCode SUBSCRIPTION =
             AlarmCode.warning(
                     "subscription_not_synchronous", "Subscription does not wait for a standby");

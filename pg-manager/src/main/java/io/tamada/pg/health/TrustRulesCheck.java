@@ -14,6 +14,17 @@ import java.util.Objects;
 /// them, so the agent does not remove them.
 final class TrustRulesCheck implements Check<CheckedServer> {
 
+    /// `pg_hba.conf` still has the `trust` rules that `initdb` writes by default, so every user of
+    /// the host can log in as a superuser without a password. The agent does not change them,
+    /// because clients may depend on them.
+    ///
+    /// Make sure that the superuser has a password, both in PostgreSQL and in
+    /// `postgresql.authentication`. Then put the rules that you need into `postgresql.pg_hba`,
+    /// which replaces the file, and run `tamadactl reload demo`.
+    ///
+    /// A `trust` rule that you write into `postgresql.pg_hba` yourself raises no alarm. If
+    /// `--generate-config` has copied such a rule and you want to keep it, delete its comment `#
+    /// from initdb`.
     private static final AlarmCode CODE =
             AlarmCode.warning("local_users_trusted", "Every local user is trusted");
 

@@ -11,6 +11,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// check that keeps failing would otherwise look like one that finds nothing, so it raises an
 /// alarm.
 public final class Background implements AutoCloseable {
+
+    /// One of the agent's [periodic checks](verdict.md#evidence) has been unable to run for 90 s.
+    /// The message gives the error, and names the alarms that the agent cannot raise until you have
+    /// fixed it.
     public static final AlarmCode CHECK_FAILED =
             AlarmCode.warning("check_failed", "A check cannot run");
 

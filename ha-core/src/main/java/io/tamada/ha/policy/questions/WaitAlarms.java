@@ -47,6 +47,21 @@ public final class WaitAlarms {
                     Rule.RACE_BACKOFF,
                     Rule.WAIT_FOR_MEMBERS);
 
+    /// The cluster does not exist yet, and another member may be about to restore it from a backup
+    /// (`bootstrap.method`). This member therefore waits, instead of creating an empty database.
+    ///
+    /// | The alarm says | Remedy |
+    /// |---|---|
+    /// | That member is configured to restore the cluster | The named member has not restored it: its restore has failed, its agent is stopped, or it has the tag `nofailover`. Read its log, correct the cause, and restart its agent. |
+    /// | A partner has not registered | With the embedded DCS, every voter's agent must run before the first `initdb`. Start it. If it is gone for good, remove it from `raft.partner_addrs` and reload. |
+    ///
+    /// If you do want an empty cluster, remove `bootstrap.method` from the restoring member's file,
+    /// and restart its agent. If its host is gone, restart the other agents.
+    ///
+    /// **Restarting another agent can create an empty cluster,** because an agent waits only for a
+    /// restore that it has seen announced in the DCS. Do not start or restart one while the
+    /// restoring agent is down and the DCS is external. Do not do so in a cluster with Patroni
+    /// members either, because they neither announce a restore nor wait for one.
     private static final AlarmCode AWAITS_RESTORE =
             AlarmCode.critical("awaits_restore", "A member is set to restore");
 

@@ -25,6 +25,14 @@ public record AbandonedWal(MemberName holder, Lsn from, Lsn to, long atNanos) {
     /// How long the alarm is raised. The loss cannot be repaired, so the alarm ends by itself.
     private static final Duration REPORTED_FOR = Duration.ofHours(1);
 
+    /// A failover has left WAL behind. One member was ahead of all candidates by more than
+    /// `maximum_lag_on_failover`, but it could not reach the DCS or finish its replay [in
+    /// time](failures.md#eligible-standbys), so another member was promoted. The alarm names that
+    /// member and the range of WAL, and ends after an hour.
+    ///
+    /// If you need the commits in that range, stop the named member's agent at once, and copy its
+    /// data directory before it is rewound. After a rewind, only [the saved
+    /// WAL](#commits-were-lost) is left.
     private static final AlarmCode WAL_ABANDONED =
             AlarmCode.warning("wal_abandoned", "A failover gave up WAL");
 

@@ -37,6 +37,13 @@ public final class LocalProblems {
 
     private static final String UNAUTHORIZED = "this server was promoted without the leader lease";
 
+    /// The agent cannot start a program, cannot read PostgreSQL's control file in time, or cannot
+    /// write a file that it needs to start the server. Nothing is known to be wrong with the data,
+    /// so do not reinitialize the member.
+    ///
+    /// Check the host's load, free space and process limits. The agent [retries by
+    /// itself](failures.md#trouble-on-the-host). If the member runs inside a Java application and
+    /// the message says that Java was updated, restart that application.
     private static final AlarmCode HOST_FAULT =
             AlarmCode.critical("host_fault", "The host keeps the agent from working");
 
