@@ -286,11 +286,20 @@ public final class ClusterDcs implements AutoCloseable {
         return change(by -> store(addressed()).deleteCluster(by));
     }
 
-    private interface Write {
-        WriteResult send(Deadline by) throws InterruptedException;
+    private interface DcsRequest<T> {
+        T send(Deadline by) throws InterruptedException;
     }
 
-    private WriteResult change(Write write) {
+    private <T> T ask(DcsRequest<T> request) {
+        try {
+            return request.send(deadline());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClientException.Interrupted(e);
+        }
+    }
+
+    private WriteResult change(DcsRequest<WriteResult> write) {
         if (limit.hasPassed()) {
             throw new ClientException.InvalidRequest(
                     Reason.TIMED_OUT,
@@ -308,27 +317,17 @@ public final class ClusterDcs implements AutoCloseable {
     ///
     /// @throws ClientException if the DCS is external or unreachable
     public List<StoreServers.Server> storeServers() {
-        try {
-            return switch (servers().list(deadline())) {
-                case StoreServers.Listing.Seen(var listed) -> listed;
-                case StoreServers.Listing.Unknown(String problem) ->
-                        throw new ClientException.Unavailable(
-                                "Could not read the DCS: " + problem, new IOException(problem));
-            };
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClientException.Interrupted(e);
-        }
+        return switch (ask(servers()::list)) {
+            case StoreServers.Listing.Seen(var listed) -> listed;
+            case StoreServers.Listing.Unknown(String problem) ->
+                    throw new ClientException.Unavailable(
+                            "Could not read the DCS: " + problem, new IOException(problem));
+        };
     }
 
     /// Returns the servers of an embedded DCS; null for another DCS.
     public StoreServers.@Nullable Listing voters() {
-        try {
-            return isEmbedded() ? servers().list(deadline()) : null;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClientException.Interrupted(e);
-        }
+        return isEmbedded() ? ask(servers()::list) : null;
     }
 
     /// Returns whether the DCS is embedded in the members.
@@ -338,17 +337,11 @@ public final class ClusterDcs implements AutoCloseable {
 
     /// Returns [StoreServers#owners] of an embedded DCS.
     Map<String, String> serverOwners() {
-        try {
-            return servers()
-                    .owners(deadline())
-                    .orElseThrow(() ->
-                            new ClientException.Unavailable(
-                                    "Could not read the DCS: it did not report which member runs each of its servers",
-                                    new IOException("no response")));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClientException.Interrupted(e);
-        }
+        return ask(servers()::owners)
+                .orElseThrow(() ->
+                        new ClientException.Unavailable(
+                                "Could not read the DCS: it did not report which member runs each of its servers",
+                                new IOException("no response")));
     }
 
     /// Removes a server of an embedded DCS.

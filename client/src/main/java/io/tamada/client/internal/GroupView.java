@@ -6,7 +6,6 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Initialization;
-import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
@@ -64,7 +63,7 @@ public record GroupView(
     }
 
     public @Nullable MemberName leaderName() {
-        return view.leader() instanceof LeaderKey.HeldBy(var name, _, _) ? name : null;
+        return view.leaderName();
     }
 
     public @Nullable MemberStatus leader() {

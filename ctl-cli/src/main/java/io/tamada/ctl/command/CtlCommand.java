@@ -8,10 +8,15 @@ import io.tamada.client.Outcome;
 import io.tamada.client.Reason;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
+import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.terminal.Console;
+import io.tamada.ctl.terminal.Prompt;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /// The base class of all commands.
@@ -89,6 +94,24 @@ public abstract class CtlCommand implements Callable<Integer> {
 
     public final Console console() {
         return ctl.console();
+    }
+
+    /// Ends the command unless `--force` was given or the user agrees.
+    final void confirmOrAbort(boolean force, String question) {
+        if (!force && !ctl.dialogue().confirm(question)) {
+            throw new CtlError.Aborted();
+        }
+    }
+
+    /// Returns the time of `--scheduled`, and asks for it unless `--force` was given; null for now.
+    final @Nullable OffsetDateTime scheduledTime(
+            @Nullable String given, boolean force, Prompt prompt) {
+        ZoneId zone = ctl.host().zone();
+        if (given != null || force) {
+            return TimeText.parseSchedule(given == null ? "" : given, zone);
+        }
+        String question = prompt.text(ctl, TimeText.example(ctl.host().time().wall(), zone));
+        return TimeText.parseSchedule(ctl.dialogue().ask(question, "now"), zone);
     }
 
     /// Prints a result's message, if it has one.

@@ -3,7 +3,6 @@ package io.tamada.ctl.command;
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.CtlError;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,12 +42,9 @@ final class RemoveMemberCommand extends CtlCommand {
         String member = names.getLast();
 
         Operation<?> removal = ctl.openGroup(cluster, group).prepare().removeMember(member);
-        if (!force
-                && !removal.isAlreadyDone()
-                && !ctl.dialogue()
-                        .confirm("Remove " + member + " and drop its replication slots?")) {
-            throw new CtlError.Aborted();
-        }
+        confirmOrAbort(
+                force || removal.isAlreadyDone(),
+                "Remove " + member + " and drop its replication slots?");
         return report(requireSuccess(removal.run()));
     }
 }

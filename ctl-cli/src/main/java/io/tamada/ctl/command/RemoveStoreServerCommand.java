@@ -3,7 +3,6 @@ package io.tamada.ctl.command;
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ha.dcs.StoreServers;
 import java.util.List;
@@ -50,9 +49,7 @@ final class RemoveStoreServerCommand extends CtlCommand {
                     .print(
                             StoreServersCommand.text(
                                     removal.plan(), OutputFormat.PRETTY, ctl.width()));
-            if (!ctl.dialogue().confirm("Permanently remove " + server + " from the DCS?")) {
-                throw new CtlError.Aborted();
-            }
+            confirmOrAbort(force, "Permanently remove " + server + " from the DCS?");
         }
         return report(requireSuccess(removal.run()));
     }

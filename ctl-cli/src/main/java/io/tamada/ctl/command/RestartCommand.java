@@ -88,18 +88,7 @@ final class RestartCommand extends MembersCommand {
         ClusterClient target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, role, members);
         List<MemberStatus> chosen = choice.namedOrAll(members);
-        String when = scheduled;
-        if (when == null && !force) {
-            when =
-                    ctl.dialogue()
-                            .ask(
-                                    Prompt.RESTART_TIME.text(
-                                            ctl,
-                                            TimeText.example(
-                                                    ctl.host().time().wall(), ctl.host().zone())),
-                                    "now");
-        }
-        OffsetDateTime at = TimeText.parseSchedule(when == null ? "" : when, ctl.host().zone());
+        OffsetDateTime at = scheduledTime(scheduled, force, Prompt.RESTART_TIME);
         Outcome known = Outcome.DONE;
         if (pending && at == null) {
             OperationResult applied = target.awaitConfig(MemberChoice.sameAs(chosen));

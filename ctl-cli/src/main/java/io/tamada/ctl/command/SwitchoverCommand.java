@@ -101,7 +101,7 @@ final class SwitchoverCommand extends GroupCommand {
                     current,
                     transfer.cluster().checkSwitchover(new SwitchoverRequest(to, null, gap)));
         }
-        OffsetDateTime at = scheduledTime();
+        OffsetDateTime at = scheduledTime(scheduled, force, Prompt.SWITCHOVER_TIME);
         if (at != null) {
             switchover = operations.switchover(transfer.view(), new SwitchoverRequest(to, at, gap));
         }
@@ -161,23 +161,5 @@ final class SwitchoverCommand extends GroupCommand {
                     "Member %s is not the leader of cluster %s"
                             .formatted(given, transfer.cluster().scope()));
         }
-    }
-
-    private @Nullable OffsetDateTime scheduledTime() {
-        String when = scheduled;
-        if (when == null) {
-            when =
-                    force
-                            ? ""
-                            : ctl.dialogue()
-                                    .ask(
-                                            Prompt.SWITCHOVER_TIME.text(
-                                                    ctl,
-                                                    TimeText.example(
-                                                            ctl.host().time().wall(),
-                                                            ctl.host().zone())),
-                                            "now");
-        }
-        return TimeText.parseSchedule(when, ctl.host().zone());
     }
 }

@@ -4,7 +4,6 @@ import io.tamada.client.Operation;
 import io.tamada.client.Operations;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.CtlError;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +43,7 @@ abstract class TagsCommand extends CtlCommand {
         if (dryRun) {
             return Outcome.DONE;
         }
-        if (!force && !ctl.dialogue().confirm("Go on?")) {
-            throw new CtlError.Aborted();
-        }
+        confirmOrAbort(force, "Go on?");
         return report(requireSuccess((force ? operation.force() : operation).run()));
     }
 }

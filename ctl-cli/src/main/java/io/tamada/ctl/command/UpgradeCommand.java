@@ -125,7 +125,8 @@ final class UpgradeCommand extends ClusterCommand {
                                             + name
                                             + " becomes the primary with the upgraded data."
                                             + SLOTS));
-            confirm(
+            confirmOrAbort(
+                    force,
                     resumes.isPresent()
                             ? "Continue with the new version?"
                             : "Delete the data of the old version? There is no rollback afterwards.");
@@ -140,7 +141,7 @@ final class UpgradeCommand extends ClusterCommand {
                                             + name
                                             + " becomes the primary with the old data, and the other members are cloned from it. The upgraded data is kept beside each data directory."
                                             + SLOTS);
-                    confirm("Roll back?");
+                    confirmOrAbort(force, "Roll back?");
                 });
         return report(back.run());
     }
@@ -177,14 +178,8 @@ final class UpgradeCommand extends ClusterCommand {
             return Outcome.REFUSED;
         }
 
-        confirm("Clients are not served while pg_upgrade runs. Upgrade now?");
+        confirmOrAbort(force, "Clients are not served while pg_upgrade runs. Upgrade now?");
         return report(upgrade.run());
-    }
-
-    private void confirm(String question) {
-        if (!force && !ctl.dialogue().confirm(question)) {
-            throw new CtlError.Aborted();
-        }
     }
 
     private static String text(UpgradePlan.Method method) {

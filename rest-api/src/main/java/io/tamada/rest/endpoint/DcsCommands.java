@@ -6,6 +6,7 @@ import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.port.Mailbox.WakeReason;
@@ -29,6 +30,13 @@ record DcsCommands(HaNode node) {
 
     ReadResult read() throws InterruptedException {
         return node.store().read(deadline());
+    }
+
+    /// Returns the settings in a view, or else those that this member has.
+    ClusterSettings settings(ClusterView view) {
+        return view.config() == null
+                ? node.status().settings()
+                : ClusterSettings.of(view.config().value());
     }
 
     interface ViewHandler {

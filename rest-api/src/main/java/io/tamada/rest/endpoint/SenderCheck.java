@@ -5,7 +5,6 @@ import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
@@ -106,7 +105,7 @@ public record SenderCheck(HaNode node, HostProgram program, MemberHosts memberHo
         if (report.problem() != null) {
             return false;
         }
-        MemberName leader = view.leader() instanceof LeaderKey.HeldBy(var held, _, _) ? held : null;
+        MemberName leader = view.leaderName();
         return vote
                 ? leader == null || report.flag("cluster_unlocked")
                 : name.equals(leader)

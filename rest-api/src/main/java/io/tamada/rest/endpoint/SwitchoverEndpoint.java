@@ -10,7 +10,6 @@ import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.limits.SwitchoverWait;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailoverRequest.Switchover;
 import io.tamada.ha.model.MemberName;
@@ -73,9 +72,7 @@ record SwitchoverEndpoint(HaNode node, DcsCommands store, HealthSurvey survey) {
 
     Response run(FailoverRequest request, ClusterView view, boolean async)
             throws InterruptedException {
-        Versioned<ConfigDocument> config = view.config();
-        ClusterSettings settings =
-                config == null ? node.status().settings() : ClusterSettings.of(config.value());
+        ClusterSettings settings = store.settings(view);
         Response refusal = refusal(request, view, settings);
         if (refusal != null) {
             return refusal;

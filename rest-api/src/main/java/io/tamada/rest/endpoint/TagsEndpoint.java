@@ -5,7 +5,6 @@ import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.operations.health.HealthFacts;
@@ -76,14 +75,9 @@ record TagsEndpoint(
 
     @Override
     public @Nullable HealthFacts read() throws InterruptedException {
-        if (!(store.read() instanceof ReadResult.Seen(ClusterView view))) {
-            return null;
-        }
-        ClusterSettings settings =
-                view.config() == null
-                        ? node.status().settings()
-                        : ClusterSettings.of(view.config().value());
-        return survey.fresh(view, settings, _ -> true);
+        return store.read() instanceof ReadResult.Seen(ClusterView view)
+                ? survey.fresh(view, store.settings(view), _ -> true)
+                : null;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.tamada.rest.endpoint;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.operations.protocol.JsonBinding;
@@ -11,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -62,8 +62,7 @@ public final class Trend implements AutoCloseable {
                         members.put(name.value(), member.position());
                     }
                 });
-        String leader =
-                view.leader() instanceof LeaderKey.HeldBy(var name, _, _) ? name.value() : null;
+        String leader = Objects.toString(view.leaderName(), null);
         samples.addLast(new Sample(at, leader, view.status().optime(), members));
         if (samples.size() > SAMPLES_MAX) {
             samples.removeFirst();
