@@ -20,4 +20,10 @@ module io.tamada.node {
             io.tamada.agent;
     exports io.tamada.node.log to
             io.tamada.agent;
+
+    // JsonBinding converts the records of the configuration history and of the doctor's report.
+    opens io.tamada.node to
+            io.tamada.operations;
+    opens io.tamada.node.internal to
+            io.tamada.operations;
 }

@@ -1,5 +1,5 @@
 // The other modules are built later, so the compiler does not know them yet.
-// Open, because Gson binds its records to JSON.
+// Open, because the simulator runs on the class path and uses packages with a qualified export.
 @SuppressWarnings("module")
 open module io.tamada.operations {
     requires static org.jspecify;
@@ -22,6 +22,7 @@ open module io.tamada.operations {
             io.tamada.client,
             io.tamada.node,
             io.tamada.rest,
+            io.tamada.simulator,
             io.tamada.testkit;
     exports io.tamada.operations.plan.internal to
             io.tamada.client,

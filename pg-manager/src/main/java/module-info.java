@@ -68,4 +68,11 @@ module io.tamada.pg {
 
     // Build tools put the test cluster on the class path, also for an application that is a module.
     opens io.tamada.pg.os;
+    // JsonBinding converts the records of the files in the data directory.
+    opens io.tamada.pg to
+            io.tamada.operations;
+    opens io.tamada.pg.config.file to
+            io.tamada.operations;
+    opens io.tamada.pg.server to
+            io.tamada.operations;
 }

@@ -5,7 +5,7 @@ import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.HttpMemberApi;
 import io.tamada.client.internal.LocalMember;
-import io.tamada.client.internal.MemberFacts;
+import io.tamada.client.internal.MemberApi;
 import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.client.internal.SharedConnections;
 import io.tamada.configuration.ConfigurationReader;
@@ -188,7 +188,7 @@ public final class ClientBuilder {
             return connections.clusters(timeout).stream()
                     .gather(Gatherers.windowFixed(CLUSTERS_AT_ONCE))
                     .flatMap(some ->
-                            MemberFacts.concurrently(some, id -> summary(settings, id)).stream())
+                            MemberApi.concurrently(some, id -> summary(settings, id)).stream())
                     .toList();
         } finally {
             connections.release();

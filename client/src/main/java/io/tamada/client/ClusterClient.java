@@ -10,7 +10,6 @@ import io.tamada.client.internal.HealthCheck;
 import io.tamada.client.internal.HealthWait;
 import io.tamada.client.internal.HttpMemberApi;
 import io.tamada.client.internal.LeaderChange;
-import io.tamada.client.internal.MemberFacts;
 import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.Results;
@@ -31,6 +30,7 @@ import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.operations.plan.Candidate;
 import io.tamada.operations.plan.internal.Candidates;
+import io.tamada.operations.protocol.LiveDocument;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -236,8 +236,7 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @return the reports in the order of the members
     public List<MemberReport> reports(List<MemberStatus> members) {
-        ClusterAccess access = call();
-        return MemberFacts.concurrently(members, m -> access.api().get(m, "patroni").report());
+        return call().reports(members);
     }
 
     /// Asks a member for its versions.
@@ -250,7 +249,10 @@ public final class ClusterClient implements AutoCloseable {
         if (patroni == null) {
             throw new ClientException(reply.details());
         }
-        return new MemberVersions(patroni.toString(), report);
+        return new MemberVersions(
+                patroni.toString(),
+                Optional.ofNullable(report.isTamada() ? report.agentVersion() : null),
+                Optional.ofNullable(report.serverRelease()));
     }
 
     /// Asks a Tamada member for the process ID of its agent, for a failure test that sends it a
@@ -259,11 +261,11 @@ public final class ClusterClient implements AutoCloseable {
     /// @throws ClientException with the reason if it does not report one
     public long agentPid(MemberStatus member) {
         RestReply reply = call().api().get(member, "live");
-        if (reply.statusOrZero() == 200
-                && reply.report().document().get("pid") instanceof Number pid) {
-            return pid.longValue();
+        LiveDocument live = reply.read(LiveDocument.class);
+        if (live == null || live.pid() == null) {
+            throw new ClientException(reply.details());
         }
-        throw new ClientException(reply.details());
+        return live.pid();
     }
 
     /// Returns the voters of an embedded DCS.
@@ -507,7 +509,9 @@ public final class ClusterClient implements AutoCloseable {
         return runChecked(access -> {
             Operation<?> clone =
                     new Operations(() -> access, false)
-                            .reinitialize(List.of(access.member(member)), ReinitRequest.DEFAULT);
+                            .reinitialize(
+                                    List.of(access.member(access.dcs().read(), member)),
+                                    ReinitRequest.DEFAULT);
             return wait ? clone.sendAndWait() : clone.sendRequest();
         });
     }

@@ -1,7 +1,7 @@
 package io.tamada.client;
 
 import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.MemberFacts;
+import io.tamada.client.internal.MemberApi;
 import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.ClusterView;
@@ -38,7 +38,7 @@ public final class Explanation {
         this.members = List.copyOf(members);
         boolean all = true;
         List<RestReply> replies =
-                MemberFacts.concurrently(
+                MemberApi.concurrently(
                         members, member -> access.api().get(member, "journal?limit=" + LIMIT));
         for (int i = 0; i < members.size(); i++) {
             MemberStatus member = members.get(i);
@@ -113,7 +113,7 @@ public final class Explanation {
     /// Returns the decision that ended a switchover or failover without a new leader; empty if
     /// there was none since the leader took over.
     public Optional<RecordedStep> abandoned() {
-        return Optional.ofNullable(JournalSummary.abandoned(records)).map(RecordedStep::new);
+        return Optional.ofNullable(JournalSummary.abandoned(records)).map(RecordedStep::of);
     }
 
     /// Returns the entries since `from`. The newest entry of each member is always included,
@@ -151,7 +151,7 @@ public final class Explanation {
     }
 
     private static List<RecordedStep> steps(List<JournalRecord> records) {
-        return records.stream().map(RecordedStep::new).toList();
+        return records.stream().map(RecordedStep::of).toList();
     }
 
     @Override

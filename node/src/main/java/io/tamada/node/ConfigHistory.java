@@ -8,6 +8,8 @@ import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.ConfigSecrets;
 import io.tamada.ha.model.internal.ConfigSecrets.SecretLocation;
+import io.tamada.operations.protocol.JsonBinding;
+import io.tamada.operations.protocol.JsonBinding.OmitNulls;
 import io.tamada.rest.ConfigService;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -19,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The last dynamic configurations that this member has seen, newest first, with their secrets
@@ -158,23 +160,37 @@ record ConfigHistory(List<Entry> entries, Map<SecretLocation, List<Object>> secr
         return ConfigDocument.of(root);
     }
 
-    /// Returns the history as JSON. The configuration is stored in the field `masked`, because
-    /// earlier releases read the field `config` and would mistake a mask for the secret.
-    String toJson() {
-        return Json.compact(entries.stream().map(ConfigHistory::tree).toList());
+    /// An entry in the file.
+    ///
+    /// @param config the configuration with its secrets, as earlier releases have written it. They
+    ///   would mistake a mask in this field for the secret.
+    /// @param replaced pairs of a setting and its masked value
+    @OmitNulls
+    private record Stored(
+            @Nullable ConfigDocument config,
+            @Nullable ConfigDocument masked,
+            @Nullable List<List<String>> replaced,
+            @Nullable String time) {
+
+        static Stored of(Entry entry) {
+            List<List<String>> pairs =
+                    entry.replaced().stream()
+                            .map(place -> List.of(place.setting(), place.masked()))
+                            .toList();
+            return new Stored(null, entry.masked(), pairs, entry.time().toString());
+        }
+
+        List<SecretLocation> places() {
+            return Stream.ofNullable(replaced)
+                    .flatMap(List::stream)
+                    .filter(pair -> pair.size() == 2)
+                    .map(pair -> new SecretLocation(pair.getFirst(), pair.getLast()))
+                    .toList();
+        }
     }
 
-    private static Map<String, Object> tree(Entry entry) {
-        return new TreeMap<>(
-                Map.of(
-                        "time",
-                        entry.time().toString(),
-                        "masked",
-                        entry.masked().root(),
-                        "replaced",
-                        entry.replaced().stream()
-                                .map(place -> List.of(place.setting(), place.masked()))
-                                .toList()));
+    String toJson() {
+        return Json.compact(entries.stream().map(Stored::of).map(JsonBinding::write).toList());
     }
 
     /// Parses a stored history. Skips invalid entries, and masks the secrets in entries that
@@ -185,29 +201,14 @@ record ConfigHistory(List<Entry> entries, Map<SecretLocation, List<Object>> secr
     static ConfigHistory parse(String text, ConfigDocument last) {
         ConfigHistory unmasked = EMPTY;
         List<Entry> entries = new ArrayList<>();
-        List<?> items = Json.parse(text) instanceof List<?> list ? list : List.of();
-        for (Object item : items.reversed()) {
-            ConfigDocument fields = ConfigDocument.EMPTY.with("entry", item).section("entry");
-            Instant time = Timestamps.parse(String.valueOf(fields.at("time"))).orElse(null);
-            if (time != null && fields.at("config") instanceof Map) {
-                unmasked = unmasked.with(fields.section("config"), time);
-            } else if (time != null && fields.at("masked") instanceof Map) {
-                entries.addFirst(
-                        new Entry(time, fields.section("masked"), places(fields.at("replaced"))));
+        for (Stored stored : JsonBinding.readAll(Json.parse(text), Stored.class).reversed()) {
+            Instant time = Timestamps.parse(String.valueOf(stored.time())).orElse(null);
+            if (time != null && stored.config() != null) {
+                unmasked = unmasked.with(stored.config(), time);
+            } else if (time != null && stored.masked() != null) {
+                entries.addFirst(new Entry(time, stored.masked(), stored.places()));
             }
         }
         return entries.isEmpty() ? unmasked : new ConfigHistory(entries, ConfigSecrets.of(last));
-    }
-
-    private static List<SecretLocation> places(@Nullable Object stored) {
-        List<SecretLocation> places = new ArrayList<>();
-        for (Object item : stored instanceof List<?> list ? list : List.of()) {
-            if (item instanceof List<?> pair && pair.size() == 2) {
-                places.add(
-                        new SecretLocation(
-                                String.valueOf(pair.get(0)), String.valueOf(pair.get(1))));
-            }
-        }
-        return places;
     }
 }

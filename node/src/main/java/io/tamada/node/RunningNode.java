@@ -22,10 +22,13 @@ import io.tamada.node.log.Redactor;
 import io.tamada.node.pooler.Poolers;
 import io.tamada.node.rehearsal.Rehearsals;
 import io.tamada.node.upgrade.UpgradablePostgres;
+import io.tamada.operations.protocol.MemberCheck;
 import io.tamada.operations.protocol.MemberObservations;
+import io.tamada.operations.protocol.UpgradeFacts;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.server.ServerAlarms;
+import io.tamada.pg.upgrade.CloneSpace;
 import io.tamada.rest.ConfigService;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.HttpPeerClient;
@@ -41,7 +44,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -419,21 +421,16 @@ final class RunningNode implements HostProgram {
     }
 
     @Override
-    public Map<String, Object> checkUpgrade(String binDir) throws InterruptedException {
-        return citus == null
-                ? postgres.check(Path.of(binDir).normalize(), agent.status()).document()
-                : Map.of();
+    public @Nullable MemberCheck checkUpgrade(String binDir) throws InterruptedException {
+        return citus == null ? postgres.check(Path.of(binDir).normalize(), agent.status()) : null;
     }
 
     @Override
-    public Map<String, Object> upgradeFacts() throws InterruptedException {
+    public UpgradeFacts upgradeFacts() throws InterruptedException {
         String binDir = UpgradedPrograms.replacementBinDir(live.given());
-        Map<String, Object> facts = new TreeMap<>(postgres.offer(agent.status()).document());
-        facts.putAll(postgres.space());
-        if (binDir != null) {
-            facts.put("bin_dir", binDir);
-        }
-        return facts;
+        CloneSpace space = postgres.space();
+        return UpgradeFacts.of(
+                postgres.offer(agent.status()), binDir, space.cloneBytes(), space.freeBytes());
     }
 
     @Override

@@ -12,6 +12,8 @@ import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.io.file.DurableFiles;
 import io.tamada.io.file.InputReader;
+import io.tamada.operations.protocol.JsonBinding;
+import io.tamada.operations.protocol.JsonBinding.OmitNulls;
 import io.tamada.operations.protocol.RecordDocument;
 import io.tamada.pg.format.BackupLabel;
 import io.tamada.pg.format.DataDirectory;
@@ -22,8 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -43,8 +44,15 @@ final class ClusterRecordFile implements RecordStorage {
     /// failure.
     private static final long REFRESH_SECONDS = 60;
 
-    /// The field for [StoredRecords#learned]. Release 0.7.0 ignores it.
-    private static final String LEARNED = "learned";
+    /// The file, with each record as a tree of [RecordDocument].
+    ///
+    /// @param learned see [StoredRecords#learned]. Release 0.7.0 ignores it.
+    @OmitNulls
+    private record Content(
+            @Nullable String scope,
+            @Nullable String name,
+            @Nullable Object record,
+            @Nullable Object learned) {}
 
     private final Path dataDir;
     private final Path file;
@@ -71,8 +79,11 @@ final class ClusterRecordFile implements RecordStorage {
     @Override
     public StoredRecords read() {
         try {
-            Map<String, @Nullable Object> all = Json.parseObject(InputReader.text(file));
-            boolean own = scope.equals(all.get("scope")) && name.value().equals(all.get("name"));
+            Content all =
+                    Objects.requireNonNull(
+                            JsonBinding.readOrNull(
+                                    Json.parseObject(InputReader.text(file)), Content.class));
+            boolean own = scope.equals(all.scope()) && name.value().equals(all.name());
             return own
                             && !unfinishedBootstrap
                             && !BackupLabel.isRestoredByUser(new DataDirectory(dataDir))
@@ -90,9 +101,9 @@ final class ClusterRecordFile implements RecordStorage {
         }
     }
 
-    private static StoredRecords parse(Map<String, @Nullable Object> all) {
-        ClusterRecord own = RecordDocument.parse(all.get(RecordDocument.FIELD));
-        ClusterRecord learned = RecordDocument.parse(all.get(LEARNED));
+    private static StoredRecords parse(Content all) {
+        ClusterRecord own = RecordDocument.parse(all.record());
+        ClusterRecord learned = RecordDocument.parse(all.learned());
         return new StoredRecords(own, learned.equals(ClusterRecord.NONE) ? null : learned);
     }
 
@@ -153,18 +164,19 @@ final class ClusterRecordFile implements RecordStorage {
                 || ServerRecord.leadsElsewhere(dataDir)) {
             return;
         }
-        Map<String, Object> all = new LinkedHashMap<>();
-        all.put("scope", scope);
-        all.put("name", name.value());
-        all.put(RecordDocument.FIELD, RecordDocument.of(records.own()));
         ClusterRecord learned = records.learned();
-        if (learned != null) {
-            all.put(LEARNED, RecordDocument.of(learned));
-        }
+        Content all =
+                new Content(
+                        scope,
+                        name.value(),
+                        RecordDocument.of(records.own()),
+                        learned == null ? null : RecordDocument.of(learned));
         try {
             boolean _ =
                     DurableFiles.write(
-                            file, Json.compact(all) + "\n", DurableFiles.permissionsIn(dataDir));
+                            file,
+                            Json.compact(JsonBinding.write(all)) + "\n",
+                            DurableFiles.permissionsIn(dataDir));
             failed = false;
         } catch (IOException e) {
             if (!failed) {

@@ -1,7 +1,9 @@
 package io.tamada.rest;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.operations.protocol.MemberCheck;
 import io.tamada.operations.protocol.MemberObservations;
+import io.tamada.operations.protocol.UpgradeFacts;
 import io.tamada.rest.internal.ReloadOutcome;
 import java.time.Duration;
 import java.util.Map;
@@ -69,14 +71,19 @@ public interface HostProgram {
     /// Checks whether this member can be upgraded with the programs in a directory. Can take
     /// minutes.
     ///
-    /// @return the response to `POST /upgrade`; empty if upgrades are not supported
-    default Map<String, Object> checkUpgrade(String binDir) throws InterruptedException {
-        return Map.of();
+    /// @return null if upgrades are not supported
+    /// @hidden
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    default @Nullable MemberCheck checkUpgrade(String binDir) throws InterruptedException {
+        return null;
     }
 
-    /// Returns the response to `GET /upgrade`; empty if upgrades are not supported.
-    default Map<String, Object> upgradeFacts() throws InterruptedException {
-        return Map.of();
+    /// Returns the response to `GET /upgrade`; null if upgrades are not supported.
+    ///
+    /// @hidden
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    default @Nullable UpgradeFacts upgradeFacts() throws InterruptedException {
+        return null;
     }
 
     /// Returns the observations for the cluster's health that only the host application can make.

@@ -2,8 +2,6 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
 import io.tamada.configuration.HostPort;
-import io.tamada.dcs.Json;
-import io.tamada.dcs.JsonException;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
@@ -85,7 +83,7 @@ public final class AgentSurvey {
 
     private GroupView assemble(List<MemberStatus> members, ClusterSettings dynamic) {
         ClusterView.Builder view = ClusterView.builder();
-        List<MemberReport> reports = MemberFacts.concurrently(members, this::report);
+        List<MemberReport> reports = MemberApi.concurrently(members, this::report);
         boolean hasLeader = reports.stream().anyMatch(AgentSurvey::isRunningLeader);
         for (int i = 0; i < members.size(); i++) {
             MemberStatus listed = members.get(i);
@@ -173,17 +171,7 @@ public final class AgentSurvey {
     }
 
     private ConfigDocument get(MemberStatus member, String path) {
-        return document(api.call(member, "GET", path, null, TIMEOUT));
-    }
-
-    /// Returns an empty document if there is no valid response.
-    private static ConfigDocument document(RestReply reply) {
-        try {
-            return reply instanceof RestReply.Answered(_, String body, _)
-                    ? ConfigDocument.of(Json.parseObject(body))
-                    : ConfigDocument.EMPTY;
-        } catch (JsonException _) {
-            return ConfigDocument.EMPTY;
-        }
+        ConfigDocument document = api.call(member, "GET", path, null, TIMEOUT).config();
+        return document == null ? ConfigDocument.EMPTY : document;
     }
 }

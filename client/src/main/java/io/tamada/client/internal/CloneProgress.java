@@ -8,8 +8,8 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.time.Deadline;
+import io.tamada.operations.protocol.OperationStatus;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -79,10 +79,10 @@ final class CloneProgress {
         work = Objects.requireNonNullElse(status.work(), status.state());
         boolean isUnreachable = status.problem() != null;
         if (answer.operation() instanceof RestReply.Answered reply && reply.status() == 200) {
-            Map<String, @Nullable Object> tracked = reply.report().document();
-            if (tracked.get("status") instanceof Long code) {
-                if (code != 200) {
-                    return failed(tracked.get("answer"));
+            OperationStatus tracked = reply.read(OperationStatus.class);
+            if (tracked != null && tracked.status() != null) {
+                if (tracked.status() != 200) {
+                    return failed(tracked.answer());
                 }
                 cloned = true;
                 operation = null;

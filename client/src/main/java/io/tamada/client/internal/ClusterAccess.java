@@ -69,11 +69,6 @@ public record ClusterAccess(
     }
 
     /// @throws InvalidRequest when there is no such member
-    public MemberStatus member(String name) {
-        return member(dcs.read(), name);
-    }
-
-    /// @throws InvalidRequest when there is no such member
     public MemberStatus member(GroupView group, String name) {
         List<MemberStatus> all = group.members();
         return all.stream()
@@ -99,12 +94,13 @@ public record ClusterAccess(
         return members.stream().map(m -> m.name().value()).collect(Collectors.joining(", "));
     }
 
-    public List<MemberFacts> facts(List<MemberStatus> members) {
-        return MemberFacts.of(members, api);
+    /// Asks the members for their status, and returns the reports in the same order.
+    public List<MemberReport> reports(List<MemberStatus> members) {
+        return MemberApi.concurrently(members, member -> api.get(member, "patroni").report());
     }
 
-    public MemberFacts facts(MemberStatus member) {
-        return facts(List.of(member)).getFirst();
+    MemberReport report(MemberStatus member) {
+        return reports(List.of(member)).getFirst();
     }
 
     /// Asks the members of a group that was just read, and returns its health.
@@ -114,14 +110,19 @@ public record ClusterAccess(
 
     HealthFacts healthFacts(GroupView group) {
         return HealthFacts.collect(
-                dcs.name(), group.view(), group.settings(), group.fromDcs(), this::reports);
+                dcs.name(), group.view(), group.settings(), group.fromDcs(), this::quickReports);
     }
 
     /// Collects the facts for a plan, and asks the selected members for their current WAL
     /// positions.
     public HealthFacts survey(GroupView group, Predicate<MemberName> asked) {
         return HealthFacts.fresh(
-                dcs.name(), group.view(), group.settings(), group.fromDcs(), asked, this::reports);
+                dcs.name(),
+                group.view(),
+                group.settings(),
+                group.fromDcs(),
+                asked,
+                this::quickReports);
     }
 
     /// Plans an operation on members that may be in different Citus groups. The first refusal is
@@ -153,7 +154,7 @@ public record ClusterAccess(
         return new Plan.Ready(List.of(), consequences);
     }
 
-    private List<MemberReport> reports(List<MemberStatus> members, String path) {
+    private List<MemberReport> quickReports(List<MemberStatus> members, String path) {
         return api.getAll(members, path, REPORT_TIMEOUT).stream().map(RestReply::report).toList();
     }
 

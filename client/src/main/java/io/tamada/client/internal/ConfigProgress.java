@@ -1,14 +1,16 @@
 package io.tamada.client.internal;
 
 import io.tamada.dcs.health.MemberReport;
-import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Versioned;
-import io.tamada.operations.config.TrialResult;
+import io.tamada.operations.protocol.LiveDocument;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +48,8 @@ final class ConfigProgress {
 
     private record MemberUnreachable(String problem) implements ConfigPoll {}
 
-    private record LiveStatus(ConfigDocument live) implements ConfigPoll {}
+    private record LiveStatus(LiveDocument live, LiveDocument.Config config)
+            implements ConfigPoll {}
 
     /// The status of a member that does not report which configuration it has applied.
     ///
@@ -94,22 +97,16 @@ final class ConfigProgress {
         if (!(live instanceof RestReply.Answered)) {
             return new MemberUnreachable(live.details());
         }
-        ConfigDocument document = ConfigDocument.of(live.report().document());
-        if (document.at("config", "applied") != null) {
-            return new LiveStatus(document);
+        LiveDocument document = live.read(LiveDocument.class);
+        if (document != null && document.config() != null) {
+            return new LiveStatus(document, document.config());
         }
         MemberReport status = access.api().get(member, "patroni").report();
         return status.problem() != null
                 ? new MemberUnreachable(status.problem())
-                : new LegacyStatus(status, needsConfirmation ? null : config());
-    }
-
-    private @Nullable ConfigDocument config() {
-        RestReply reply = access.api().get(member, "config");
-        MemberReport parsed = reply.report();
-        return reply.statusOrZero() == 200 && parsed.problem() == null
-                ? ConfigDocument.of(parsed.document())
-                : null;
+                : new LegacyStatus(
+                        status,
+                        needsConfirmation ? null : access.api().get(member, "config").config());
     }
 
     /// Processes one poll of the member.
@@ -129,27 +126,28 @@ final class ConfigProgress {
                                                 : null;
                                 yield true;
                             }
-                            case LiveStatus(ConfigDocument live) -> isWaitOver(live, group);
+                            case LiveStatus(var live, var config) ->
+                                    isWaitOver(live, config, group);
                             case LegacyStatus(MemberReport status, ConfigDocument config) ->
                                     isWaitOver(status, config, group, waited);
                         };
         needsConfirmation = true;
     }
 
-    private boolean isWaitOver(ConfigDocument live, GroupView group) {
+    private boolean isWaitOver(LiveDocument live, LiveDocument.Config config, GroupView group) {
         Versioned<ConfigDocument> stored = group.view().config();
         boolean applied =
-                Boolean.TRUE.equals(live.at("config", "applied"))
+                config.applied()
                         && (stored == null ? "" : stored.revision().value())
-                                .equals(live.at("config", "revision"))
-                        && isPublished(live.at("config", "pending_restart_reason"));
+                                .equals(config.revision())
+                        && member.pendingRestart().reasons().equals(config.pendingRestartReason());
         if (applied && needsConfirmation) {
-            Alarm.parse(live.at("alarms")).stream()
+            live.alarms().stream()
                     .filter(alarm -> REJECTIONS.contains(alarm.code()))
                     .forEach(alarm ->
                             access.progress().warning(member.name() + ": " + alarm.text()));
         }
-        return applied || (!needsConfirmation && !isRunning(live.at("state")));
+        return applied || (!needsConfirmation && !isRunning(live.state()));
     }
 
     private boolean isWaitOver(
@@ -175,11 +173,24 @@ final class ConfigProgress {
                 && waited.compareTo(group.settings().timings().loopWait().plus(APPLY_TIME)) >= 0;
     }
 
+    /// Whether the member key has the `pending_restart_reason` of a status document.
     private boolean isPublished(@Nullable Object reasons) {
-        return member.pendingRestart().equals(TrialResult.pendingRestart(reasons));
+        Map<String, PendingRestart.Change> changes = new HashMap<>();
+        if (reasons instanceof Map<?, ?> all) {
+            all.forEach((name, value) -> {
+                if (value instanceof Map<?, ?> change) {
+                    changes.put(
+                            String.valueOf(name),
+                            new PendingRestart.Change(
+                                    Objects.toString(change.get("old_value"), "?"),
+                                    Objects.toString(change.get("new_value"), "?")));
+                }
+            });
+        }
+        return member.pendingRestart().reasons().equals(changes);
     }
 
-    private static boolean isRunning(@Nullable Object state) {
+    private static boolean isRunning(@Nullable String state) {
         return PostgresState.RUNNING.text().equals(state);
     }
 }

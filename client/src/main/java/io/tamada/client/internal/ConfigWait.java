@@ -75,7 +75,7 @@ public final class ConfigWait {
             if (!open.isEmpty()) {
                 Duration waited = Duration.ofNanos(access.time().nanos() - begun);
                 List<ConfigProgress.ConfigPoll> answers =
-                        MemberFacts.concurrently(open, ConfigProgress::poll);
+                        MemberApi.concurrently(open, ConfigProgress::poll);
                 GroupView now = access.dcs().read(group.seen().group());
                 for (int i = 0; i < open.size(); i++) {
                     open.get(i).update(answers.get(i), now, waited);

@@ -6,7 +6,6 @@ import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.configuration.DynamicReview;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.ClusterHealth.Reason;
-import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.Finding;
@@ -16,6 +15,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.operations.health.ClusterCheck;
 import io.tamada.operations.health.ClusterFacts;
 import io.tamada.operations.health.HealthFacts;
+import io.tamada.operations.protocol.LiveDocument;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -177,10 +177,11 @@ public final class HealthCheck {
     /// Returns how far a member's clock is ahead of the local one in the middle of a request.
     private static Optional<Duration> clockOffset(ClusterAccess access, MemberStatus member) {
         long sent = access.time().nanos();
-        Object at = access.api().get(member, "live").report().document().get("at");
+        RestReply reply = access.api().get(member, "live");
         long took = access.time().nanos() - sent;
         Instant middle = access.time().wall().minusNanos(took / 2);
-        return Timestamps.parse(String.valueOf(at))
+        return Optional.ofNullable(reply.read(LiveDocument.class))
+                .map(LiveDocument::at)
                 .filter(_ -> took <= CLOCK_PROBE_MAX.toNanos())
                 .map(theirs -> Duration.between(middle, theirs));
     }

@@ -85,7 +85,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
             throw new InvalidRequest(Reason.NOT_READY, alreadyLeaderMessage());
         }
         // Ask the leader itself, because the keys of a failed host remain until they expire.
-        if (!access.facts(leader).hasResponded()) {
+        if (access.report(leader).problem() != null) {
             throw new InvalidRequest(
                     Reason.UNREACHABLE, alreadyLeaderMessage() + ", but is unreachable");
         }

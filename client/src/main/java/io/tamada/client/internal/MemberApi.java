@@ -1,8 +1,15 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.ClientException;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.port.PlatformThreads;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,10 +50,30 @@ public interface MemberApi {
     /// @return the replies in the order of the members
     default List<RestReply> getAll(List<MemberStatus> members, String path, Duration timeout) {
         Function<MemberStatus, RestReply> get = member -> call(member, "GET", path, null, timeout);
-        List<RestReply> replies = MemberFacts.concurrently(members, get);
+        List<RestReply> replies = concurrently(members, get);
         boolean silence =
                 replies.stream().noneMatch(RestReply.Answered.class::isInstance)
                         && replies.stream().anyMatch(RestReply.NoResponse.class::isInstance);
-        return silence ? MemberFacts.concurrently(members, get) : replies;
+        return silence ? concurrently(members, get) : replies;
+    }
+
+    /// Makes a request for each member at once, and returns the results in the same order.
+    static <M, T> List<T> concurrently(List<M> members, Function<M, T> request) {
+        try (ExecutorService all = PlatformThreads.pool("member-call")) {
+            List<Future<T>> asked =
+                    members.stream().map(m -> all.submit(() -> request.apply(m))).toList();
+            List<T> answers = new ArrayList<>();
+            for (Future<T> each : asked) {
+                answers.add(each.get());
+            }
+            return answers;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClientException.Interrupted();
+        } catch (ExecutionException | CancellationException e) {
+            throw e.getCause() instanceof ClientException failure
+                    ? failure
+                    : new IllegalStateException(e);
+        }
     }
 }

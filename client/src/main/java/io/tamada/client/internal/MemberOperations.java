@@ -117,7 +117,7 @@ public record MemberOperations(ClusterAccess access) {
                         : worst;
             }
             if (entry.restartedPrimary() != null) {
-                awaitReplay(member, access.facts(entry.restartedPrimary()).report().position());
+                awaitReplay(member, access.report(entry.restartedPrimary()).position());
             }
             OperationResult one = restart(member, request);
             access.progress().step(one.message());
@@ -184,7 +184,7 @@ public record MemberOperations(ClusterAccess access) {
     }
 
     private boolean mayBeDown(MemberStatus member, Outcome restart) {
-        MemberReport report = access.facts(member).report();
+        MemberReport report = access.report(member);
         return report.problem() != null
                 ? restart == Outcome.UNKNOWN
                 : member.isRunning() && !report.state().equals(PostgresState.RUNNING.text());
@@ -200,11 +200,7 @@ public record MemberOperations(ClusterAccess access) {
                                 "Waiting until " + standby.name() + " has replayed the change",
                                 REPLAY_TIMEOUT,
                                 Duration.ofSeconds(1),
-                                () ->
-                                        !access.facts(standby)
-                                                .report()
-                                                .replayed()
-                                                .isBefore(position));
+                                () -> !access.report(standby).replayed().isBefore(position));
     }
 
     public OperationResult cancelRestart(MemberStatus member) {

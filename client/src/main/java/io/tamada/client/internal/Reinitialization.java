@@ -4,6 +4,7 @@ import io.tamada.client.Changed;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Reason;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.operations.protocol.OperationStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -57,8 +58,8 @@ public final class Reinitialization {
         if (reply.statusOrZero() != 200) {
             return new MemberOperations(access).failed("reinitialize", member, reply);
         }
-        Long operation = reply.report().document().get("operation") instanceof Long id ? id : null;
-        runningClones.add(new CloneProgress(access, member, operation));
+        OperationStatus.Id id = reply.read(OperationStatus.Id.class);
+        runningClones.add(new CloneProgress(access, member, id == null ? null : id.operation()));
         return Results.accepted("Success: reinitialize for member " + member.name());
     }
 
@@ -77,8 +78,7 @@ public final class Reinitialization {
 
     private boolean haveEnded() {
         List<CloneProgress> asked = List.copyOf(runningClones);
-        List<CloneProgress.ClonePoll> answers =
-                MemberFacts.concurrently(asked, CloneProgress::poll);
+        List<CloneProgress.ClonePoll> answers = MemberApi.concurrently(asked, CloneProgress::poll);
         for (int i = 0; i < asked.size(); i++) {
             OperationResult end = asked.get(i).update(answers.get(i));
             if (end != null) {

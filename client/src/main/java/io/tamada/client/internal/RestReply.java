@@ -1,7 +1,12 @@
 package io.tamada.client.internal;
 
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.operations.protocol.ErrorCode;
+import io.tamada.operations.protocol.JsonBinding;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a request to a member.
@@ -36,6 +41,29 @@ public sealed interface RestReply {
             case Unreachable(String problem) -> problem;
             case NoResponse(String problem) -> problem;
         };
+    }
+
+    /// Returns the tree of a response with status 200; null for any other, and if it is not JSON.
+    default @Nullable Object json() {
+        try {
+            return this instanceof Answered(int status, String body, _) && status == 200
+                    ? Json.parse(body)
+                    : null;
+        } catch (JsonException _) {
+            return null;
+        }
+    }
+
+    /// Returns the document of a response with status 200; null if there is no valid one.
+    default <T extends Record> @Nullable T read(Class<T> type) {
+        return JsonBinding.readOrNull(json(), type);
+    }
+
+    /// Returns the object of a response with status 200; null if there is none.
+    default @Nullable ConfigDocument config() {
+        return json() instanceof Map<?, ?> root
+                ? ConfigDocument.of(Map.of("", root)).section("")
+                : null;
     }
 
     /// Reads the response as a status document.

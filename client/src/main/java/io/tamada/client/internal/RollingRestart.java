@@ -10,6 +10,7 @@ import io.tamada.client.RestartOptions;
 import io.tamada.client.RestartStep;
 import io.tamada.client.RollingRestartOptions;
 import io.tamada.client.SwitchoverRequest;
+import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -18,6 +19,8 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.internal.Errors;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -33,15 +36,16 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         awaitConfig();
         GroupView view = access.dcs().read();
         List<MemberStatus> needed = new ArrayList<>();
-        for (MemberFacts facts : access.facts(view.members())) {
-            if (!facts.hasResponded()) {
+        Iterator<MemberReport> reports = access.reports(view.members()).iterator();
+        for (MemberStatus member : view.members()) {
+            MemberReport report = reports.next();
+            if (report.problem() != null) {
                 throw new InvalidRequest(
                         Reason.UNREACHABLE,
-                        "Member %s is unreachable: %s"
-                                .formatted(facts.name(), facts.report().problem()));
+                        "Member %s is unreachable: %s".formatted(member.name(), report.problem()));
             }
-            if (options.all() || needsRestart(facts)) {
-                needed.add(facts.member());
+            if (options.all() || needsRestart(member, report)) {
+                needed.add(member);
             }
         }
         return new RollingPlan(view, needed).steps();
@@ -63,16 +67,22 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         wait.warn();
     }
 
-    private boolean needsRestart(MemberFacts facts) {
+    private boolean needsRestart(MemberStatus member, MemberReport report) {
         String version = options.olderThan();
-        return facts.member().isRestartPending()
-                || facts.report().flag("pending_restart")
-                || (version != null
-                        && facts.report().serverVersion() < MemberFacts.versionNumber(version))
-                || (facts.report().isTamada() && isOutdated(facts.member()));
+        return member.isRestartPending()
+                || report.flag("pending_restart")
+                || (version != null && report.serverVersion() < versionNumber(version))
+                || (report.isTamada() && isOutdated(member));
+    }
+
+    /// Returns 170002 for `17.2`, and 90624 for `9.6.24`.
+    private static long versionNumber(String dotted) {
+        long[] parts = Arrays.stream(dotted.split("\\.", -1)).mapToLong(Long::parseLong).toArray();
+        return parts[0] * 10_000 + (parts.length == 2 ? parts[1] : parts[1] * 100 + parts[2]);
     }
 
     private boolean isOutdated(MemberStatus member) {
+        // A record could not show whether the field is null, or the member's release lacks it.
         Map<String, ?> live = access.api().get(member, "live").report().document();
         if (live.get("server_outdated") instanceof Boolean outdated) {
             return outdated;
@@ -194,21 +204,21 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
     /// replayed it.
     private boolean awaitCaughtUp(MemberStatus standby) {
         MemberStatus leader = access.dcs().read().leader();
-        Lsn end = leader == null ? Lsn.ZERO : access.facts(leader).report().position();
+        Lsn end = leader == null ? Lsn.ZERO : access.report(leader).position();
         return access.await(
                 "Waiting until " + standby.name() + " streams and has caught up",
                 options.timeout(),
                 POLL,
                 () -> {
-                    MemberFacts facts = access.facts(standby);
+                    MemberReport report = access.report(standby);
                     boolean follows =
                             standby.tags().noStream()
-                                    || ("streaming".equals(facts.report().replicationState())
+                                    || ("streaming".equals(report.replicationState())
                                             && !(standby.tags().noFailover()
-                                                            ? facts.report().position()
-                                                            : facts.report().replayed())
+                                                            ? report.position()
+                                                            : report.replayed())
                                                     .isBefore(end));
-                    return facts.report().state().equals(PostgresState.RUNNING.text()) && follows;
+                    return report.state().equals(PostgresState.RUNNING.text()) && follows;
                 });
     }
 

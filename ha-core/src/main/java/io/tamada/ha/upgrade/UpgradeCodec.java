@@ -94,7 +94,7 @@ public final class UpgradeCodec {
         return value == null ? null : value.toString();
     }
 
-    public static String text(ConfigDocument in, String name) {
+    private static String text(ConfigDocument in, String name) {
         return Objects.toString(in.at(name), "");
     }
 

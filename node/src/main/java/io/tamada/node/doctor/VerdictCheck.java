@@ -2,14 +2,15 @@ package io.tamada.node.doctor;
 
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
+import io.tamada.operations.protocol.JsonBinding;
+import io.tamada.operations.protocol.VerdictDocument;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reports the cluster's health verdict from this member's running agent, so that `tamada doctor`
@@ -20,38 +21,37 @@ final class VerdictCheck implements HostCheck {
 
     @Override
     public List<Finding> run(DiagnosticContext context) throws InterruptedException {
-        ConfigDocument verdict = verdict(context);
-        if (!(verdict.at("reasons") instanceof List<?> reasons)
-                || !(firstCause(reasons) instanceof Map<?, ?> first)) {
+        VerdictDocument verdict = verdict(context);
+        if (verdict == null) {
             return List.of();
         }
-
-        Object about = first.get("member") == null ? "cluster" : first.get("member");
-        return List.of(
-                Topic.HEALTH.warning(
-                        "the cluster is " + verdict.at("state"),
-                        about + ": " + first.get("message"),
-                        "run tamadactl doctor for all reasons"));
+        return verdict.reasons().stream()
+                .filter(reason -> reason.cause() == null)
+                .limit(1)
+                .map(first -> finding(verdict, first))
+                .toList();
     }
 
-    private static @Nullable Object firstCause(List<?> reasons) {
-        return reasons.stream()
-                .filter(reason ->
-                        reason instanceof Map<?, ?> fields && !fields.containsKey("cause"))
-                .findFirst()
-                .orElse(null);
+    private static Finding finding(VerdictDocument verdict, VerdictDocument.Reason first) {
+        String about = Objects.toString(first.member(), "cluster");
+        return Topic.HEALTH.warning(
+                "the cluster is " + verdict.state(),
+                about + ": " + first.alarm().fields().get("message"),
+                "run tamadactl doctor for all reasons");
     }
 
-    /// Returns an empty document if the agent does not run; other checks report why.
-    private static ConfigDocument verdict(DiagnosticContext context) throws InterruptedException {
+    /// Returns null if the agent does not run; other checks report why.
+    private static @Nullable VerdictDocument verdict(DiagnosticContext context)
+            throws InterruptedException {
         ClusterView view = context.view();
         MemberStatus own = view == null ? null : view.member(context.local().name());
         String url = own == null ? null : own.apiUrl();
         if (url == null
                 || !(context.get(new Peer(context.local().name(), url), "/verdict", TIMEOUT)
                         instanceof MemberRelay.Reply.Answered answer)) {
-            return ConfigDocument.EMPTY;
+            return null;
         }
-        return ConfigDocument.of(MemberReport.parse(answer.text()).document());
+        return JsonBinding.readOrNull(
+                MemberReport.parse(answer.text()).document(), VerdictDocument.class);
     }
 }

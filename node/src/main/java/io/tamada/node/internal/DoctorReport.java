@@ -4,9 +4,8 @@ import io.tamada.dcs.Json;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.Finding;
 import io.tamada.node.log.Redactor;
-import java.util.LinkedHashMap;
+import io.tamada.operations.protocol.JsonBinding;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /// The result of [NodeChecks#diagnose]. Secrets are redacted from its output.
@@ -52,7 +51,12 @@ public final class DoctorReport {
     /// Returns the findings as a JSON array on one line.
     public String json() {
         return redactor.redacted(
-                Json.compact(found.stream().map(DoctorReport::fields).toList()) + "\n");
+                Json.compact(
+                                found.stream()
+                                        .map(DoctorReport::line)
+                                        .map(JsonBinding::write)
+                                        .toList())
+                        + "\n");
     }
 
     private static String text(Finding found) {
@@ -63,14 +67,15 @@ public final class DoctorReport {
                 + "    fix: %s%n".formatted(found.remedy());
     }
 
-    private static Map<String, String> fields(Finding found) {
-        Map<String, String> fields = new LinkedHashMap<>();
-        fields.put("severity", level(found));
-        fields.put("check", found.code().id());
-        fields.put("what", found.message());
-        fields.put("why", found.consequence());
-        fields.put("fix", found.remedy());
-        return fields;
+    private record Line(String severity, String check, String what, String why, String fix) {}
+
+    private static Line line(Finding found) {
+        return new Line(
+                level(found),
+                found.code().id(),
+                found.message(),
+                found.consequence(),
+                found.remedy());
     }
 
     private static String level(Finding found) {

@@ -5,6 +5,7 @@ import io.tamada.ha.JournalEntry;
 import io.tamada.ha.journal.JournalSink;
 import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.port.PlatformThreads;
+import io.tamada.operations.journal.EntryCodec;
 import io.tamada.operations.journal.ObservationCodec;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -91,12 +92,14 @@ public final class JournalFile implements JournalSink, AutoCloseable {
     @Override
     public void note(RecordedDecision decision) {
         offer(() ->
-                settings.observations() ? codec.write(decision) : codec.entry(decision.entry()));
+                settings.observations()
+                        ? codec.write(decision)
+                        : EntryCodec.write(decision.entry()));
     }
 
     @Override
     public void noteAction(JournalEntry entry) {
-        offer(() -> codec.entry(entry));
+        offer(() -> EntryCodec.write(entry));
     }
 
     private void offer(Line line) {

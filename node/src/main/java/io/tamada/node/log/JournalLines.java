@@ -3,17 +3,13 @@ package io.tamada.node.log;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.JournalEntry;
+import io.tamada.operations.journal.EntryCodec;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.DateTimeException;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the files of [JournalFile]. A truncated line, for example after a crash, is skipped.
@@ -77,35 +73,23 @@ final class JournalLines {
     }
 
     private static @Nullable JournalEntry entry(String line, long previous) {
+        JournalEntry entry;
         try {
-            return Json.parse(line) instanceof Map<?, ?> map ? entry(map, previous) : null;
-        } catch (JsonException | DateTimeException e) {
+            entry = EntryCodec.read(Json.parse(line));
+        } catch (JsonException _) {
             return null;
         }
-    }
-
-    private static JournalEntry entry(Map<?, ?> map, long previous) {
-        List<String> because =
-                map.get("because") instanceof List<?> list
-                        ? list.stream().map(String::valueOf).toList()
-                        : List.of();
-        Map<String, String> facts = new HashMap<>();
-        if (map.get("facts") instanceof Map<?, ?> stored) {
-            stored.forEach((key, value) -> facts.put(String.valueOf(key), String.valueOf(value)));
-        }
-        return new JournalEntry(
-                Math.max(previous + 1, map.get("sequence") instanceof Number n ? n.longValue() : 0),
-                Instant.parse(text(map, "at")),
-                text(map, "seen"),
-                text(map, "rule"),
-                text(map, "decision"),
-                because,
-                text(map, "outcome"),
-                map.get("times") instanceof Number n ? n.intValue() : 1,
-                facts);
-    }
-
-    private static String text(Map<?, ?> map, String key) {
-        return Objects.toString(map.get(key), "");
+        return entry == null || entry.sequence() > previous
+                ? entry
+                : new JournalEntry(
+                        previous + 1,
+                        entry.at(),
+                        entry.seen(),
+                        entry.rule(),
+                        entry.decision(),
+                        entry.because(),
+                        entry.outcome(),
+                        entry.times(),
+                        entry.facts());
     }
 }

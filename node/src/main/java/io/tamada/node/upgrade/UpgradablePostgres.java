@@ -18,11 +18,11 @@ import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.ha.upgrade.UpgradeStep;
 import io.tamada.ha.upgrade.UpgradeTask;
 import io.tamada.operations.protocol.MemberCheck;
+import io.tamada.pg.upgrade.CloneSpace;
 import io.tamada.pg.upgrade.LocalUpgrade;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -146,7 +146,7 @@ public final class UpgradablePostgres extends ForwardingPostgresControl implemen
     }
 
     /// See [LocalUpgrade#space].
-    public Map<String, Object> space() {
+    public CloneSpace space() {
         return localUpgrade.space();
     }
 

@@ -11,6 +11,9 @@ import io.tamada.operations.health.ClusterCheck;
 import io.tamada.operations.health.ClusterFacts;
 import io.tamada.operations.health.HealthFacts;
 import io.tamada.operations.health.HealthReasons;
+import io.tamada.operations.protocol.JsonBinding;
+import io.tamada.operations.protocol.JsonBinding.Inline;
+import io.tamada.operations.protocol.VerdictDocument;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -243,31 +246,28 @@ public record ClusterHealth(
 
     /// Returns the JSON form, with the sentences of [#describe] in `message`.
     public Map<String, @Nullable Object> document(Instant now) {
-        Map<String, @Nullable Object> out = new LinkedHashMap<>();
-        out.put("state", state.text());
-        out.put("activity", activity == null ? null : activity.title());
-        out.put(
-                "message",
+        String message =
                 messages(now.atZone(ZoneOffset.UTC), " UTC").stream()
                         .map(text -> text.endsWith(".") ? text : text + ".")
-                        .collect(Collectors.joining(" ")));
-        out.put("leader", leader);
-        out.put("members", members);
-        out.put("healthy_members", members.stream().filter(this::isHealthy).toList());
-        out.put("missing", missing);
-        out.put("failover", failover.document());
-        out.put("reasons", reasons.stream().map(this::document).toList());
-        return out;
+                        .collect(Collectors.joining(" "));
+        return JsonBinding.write(
+                new VerdictDocument(
+                        state.text(),
+                        activity == null ? null : activity.title(),
+                        message,
+                        leader,
+                        members,
+                        members.stream().filter(this::isHealthy).toList(),
+                        missing,
+                        failover.document(),
+                        reasons.stream().map(this::document).toList()));
     }
 
-    private Map<String, @Nullable Object> document(Reason reason) {
-        Map<String, @Nullable Object> out = new LinkedHashMap<>();
-        out.put("member", reason.member());
-        out.putAll(reason.alarm().document());
+    private VerdictDocument.Reason document(Reason reason) {
         Reason root = new RootCauses(reasons, leader).root(reason);
-        if (!root.equals(reason)) {
-            out.put("cause", reasons.indexOf(root));
-        }
-        return out;
+        return new VerdictDocument.Reason(
+                reason.member(),
+                new Inline(reason.alarm().document()),
+                root.equals(reason) ? null : reasons.indexOf(root));
     }
 }

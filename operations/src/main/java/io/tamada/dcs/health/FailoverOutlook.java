@@ -18,6 +18,7 @@ import io.tamada.operations.health.HealthFacts;
 import io.tamada.operations.health.RehearsedRoutes;
 import io.tamada.operations.health.Shortcomings;
 import io.tamada.operations.protocol.Rehearsal.Route;
+import io.tamada.operations.protocol.VerdictDocument;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -385,29 +386,22 @@ public record FailoverOutlook(
                 .collect(Collectors.joining("; "));
     }
 
-    Map<String, @Nullable Object> document() {
-        Map<String, Object> against = new LinkedHashMap<>();
+    VerdictDocument.Failover document() {
+        Map<String, List<VerdictDocument.Objection>> against = new LinkedHashMap<>();
         objections.forEach((name, all) ->
-                against.put(
-                        name,
-                        all.stream()
-                                .map(o ->
-                                        new TreeMap<>(
-                                                Map.of(
-                                                        "code",
-                                                        o.reason().code(),
-                                                        "message",
-                                                        o.sentence())))
-                                .toList()));
-        Map<String, @Nullable Object> out = new LinkedHashMap<>();
-        out.put("possible", isPossible());
-        out.put("candidate", candidate());
-        out.put("candidates", candidates);
-        out.put("may_lose_commits", mayLoseCommits);
-        out.put("slots_ahead", slotsAhead);
-        out.put("slots_missing", slotsMissing);
-        out.put("message", sentence());
-        out.put("objections", against);
-        return out;
+                against.put(name, all.stream().map(FailoverOutlook::document).toList()));
+        return new VerdictDocument.Failover(
+                isPossible(),
+                candidate(),
+                candidates,
+                mayLoseCommits,
+                slotsAhead,
+                slotsMissing,
+                sentence(),
+                against);
+    }
+
+    private static VerdictDocument.Objection document(Objection objection) {
+        return new VerdictDocument.Objection(objection.reason().code(), objection.sentence());
     }
 }

@@ -16,7 +16,9 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.operations.journal.OwnTerm;
+import io.tamada.operations.protocol.JsonBinding;
 import io.tamada.operations.protocol.MemberObservations;
+import io.tamada.operations.protocol.TamadaSection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -29,25 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The status document of a Tamada or Patroni member, or the reason why there is none.
-///
-/// @param document empty if the member did not respond
-/// @param problem null if the member responded
-public record MemberReport(Map<String, @Nullable Object> document, @Nullable String problem) {
-
-    /// The field that is present while a standby still replays the WAL that it had at startup.
-    public static final String REPLAYING = "replaying";
-
-    /// The field with the names of members that this one has seen leave, while they have slots.
-    public static final String ABSENT = "absent_members";
-
-    /// The field that is present while the member's requests to the DCS fail.
-    public static final String DCS_FAILS = "dcs_unreachable";
-
-    /// The field with the milliseconds since a standby has seen the leader renew its lease.
-    public static final String LEASE_AGE = "leader_lease_age_ms";
-
-    /// The field with the [MemberObservations], from which the cluster's health is evaluated.
-    public static final String OBSERVED = "observed";
+public final class MemberReport {
 
     private static final Set<PostgresState> BUSY =
             Set.of(
@@ -58,6 +42,20 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                     PostgresState.STARTING_AFTER_CUSTOM_BOOTSTRAP,
                     PostgresState.RESTARTING,
                     PostgresState.STOPPING);
+
+    private final Map<String, @Nullable Object> document;
+    private final @Nullable String problem;
+    private final TamadaSection tamada;
+
+    /// Creates a report.
+    ///
+    /// @param document empty if the member did not respond
+    /// @param problem null if the member responded
+    public MemberReport(Map<String, @Nullable Object> document, @Nullable String problem) {
+        this.document = document;
+        this.problem = problem;
+        tamada = JsonBinding.readWithDefaults(document.get("tamada"), TamadaSection.NONE);
+    }
 
     /// Parses the body of a response, whatever its status code.
     public static MemberReport parse(String body) {
@@ -70,6 +68,16 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     public static MemberReport unreachable(String problem) {
         return new MemberReport(Map.of(), problem);
+    }
+
+    /// Returns the whole document; empty if the member did not respond.
+    public Map<String, @Nullable Object> document() {
+        return document;
+    }
+
+    /// Returns why there is no document; null if the member responded.
+    public @Nullable String problem() {
+        return problem;
     }
 
     /// Returns what an election needs. A document without a WAL position means that the member's
@@ -100,10 +108,8 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                 timeline > 0 && timeline <= Integer.MAX_VALUE ? Timeline.of((int) timeline) : null,
                 tags(),
                 flag("watchdog_failed"),
-                tamadaSection().get("lease_generation") instanceof String generation
-                        ? generation
-                        : null,
-                tamadaSection().containsKey(REPLAYING),
+                tamada.leaseGeneration(),
+                tamada.replaying(),
                 extras().lineage(),
                 obstacles());
     }
@@ -153,7 +159,10 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Returns the version of Tamada or Patroni; null if unknown.
     public @Nullable String agentVersion() {
-        return text(isTamada() ? tamadaSection() : section("patroni"), "version");
+        if (isTamada()) {
+            return tamada.version();
+        }
+        return section("patroni").get("version") instanceof String version ? version : null;
     }
 
     /// Returns `server_version_num`; 0 if PostgreSQL does not respond.
@@ -186,20 +195,19 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Returns how long ago this standby last saw the leader renew its lease; null if unknown.
     public @Nullable Duration leaderLeaseAge() {
-        return tamadaSection().get(LEASE_AGE) instanceof Number age
-                ? Duration.ofMillis(age.longValue())
-                : null;
+        Long age = tamada.leaderLeaseAgeMs();
+        return age == null ? null : Duration.ofMillis(age);
     }
 
     /// Returns what the member's journal says about its latest term as the leader.
-    public Map<?, ?> term() {
-        return tamadaSection().get(OwnTerm.FIELD) instanceof Map<?, ?> term ? term : Map.of();
+    OwnTerm term() {
+        return tamada.term();
     }
 
     /// Whether PostgreSQL was started or promoted within this time, by the member's own clock.
     public boolean hasStartedWithin(Duration time) {
         long now = number(document.get("dcs_last_seen"));
-        Instant promoted = Timestamps.parse(String.valueOf(term().get(OwnTerm.SINCE))).orElse(null);
+        Instant promoted = Timestamps.parse(String.valueOf(term().since())).orElse(null);
         // `dcs_last_seen` serves as the member's clock, and does not advance while the member
         // cannot read the DCS.
         return now > 0
@@ -222,18 +230,18 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Whether the member is the leader and has neither a lease guard nor a watchdog.
     public boolean isUnfenced() {
-        return tamadaSection().containsKey("unfenced");
+        return tamada.unfenced();
     }
 
     /// Whether the member, as the leader, makes the candidate of a switchover synchronous first.
     /// Patroni and releases up to 0.7.0 do not. It says so only in synchronous mode.
     public boolean makesCandidateSynchronous() {
-        return tamadaSection().containsKey("makes_candidate_synchronous");
+        return tamada.makesCandidateSynchronous();
     }
 
     /// Returns the running long task; null for none.
     public @Nullable String task() {
-        return text(tamadaSection(), "task");
+        return tamada.task();
     }
 
     /// Whether the member is starting, stopping, copying or promoting its server.
@@ -246,7 +254,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
         if (task() == null) {
             return observed().upgradeCheck();
         }
-        String detail = text(tamadaSection(), "task_detail");
+        String detail = tamada.taskDetail();
         return detail == null ? task() : task() + ", " + detail;
     }
 
@@ -279,25 +287,18 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Whether the member has said that it could not take the leader key now.
     private boolean hasDcsFailure() {
-        return tamadaSection().containsKey(DCS_FAILS)
+        return tamada.dcsUnreachable()
                 || alarms().stream().anyMatch(alarm -> alarm.code().equals("dcs_write_refused"));
     }
 
     public boolean reachesDcs() {
-        return !tamadaSection().containsKey(DCS_FAILS);
+        return !tamada.dcsUnreachable();
     }
 
     public Stream<MemberName> absentMembers() {
-        return tamadaSection().get(ABSENT) instanceof List<?> names
-                ? names.stream()
-                        .mapMulti((name, found) -> {
-                            if (name instanceof String text
-                                    && !text.isBlank()
-                                    && !text.equals(MemberName.RESERVED)) {
-                                found.accept(MemberName.of(text));
-                            }
-                        })
-                : Stream.empty();
+        return tamada.absentMembers().stream()
+                .filter(name -> !name.isBlank() && !name.equals(MemberName.RESERVED))
+                .map(MemberName::of);
     }
 
     public Tags tags() {
@@ -323,9 +324,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Returns the member's observations, from which the cluster's health is evaluated.
     public MemberObservations observed() {
-        return tamadaSection().get(OBSERVED) instanceof Map<?, ?> all
-                ? MemberObservations.parse(all)
-                : MemberObservations.NONE;
+        return tamada.observed();
     }
 
     /// Returns why the standby holds back its replay on purpose; null if it does not.
@@ -334,7 +333,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                 && Boolean.TRUE.equals(xlog.get("paused"))) {
             return "its replay is paused";
         }
-        String delay = observed().applyDelay();
+        String delay = observed().recoveryMinApplyDelay();
         return delay == null ? null : "recovery_min_apply_delay is " + delay;
     }
 
@@ -345,20 +344,11 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Returns the fields that are in the member key too.
     private MemberExtras extras() {
-        return MemberExtras.parse(tamadaSection());
-    }
-
-    /// Returns the fields that only Tamada reports.
-    private Map<?, ?> tamadaSection() {
-        return section("tamada");
+        return MemberExtras.parse(tamada.extras().fields());
     }
 
     private Map<?, ?> section(String name) {
         return document.get(name) instanceof Map<?, ?> map ? map : Map.of();
-    }
-
-    private static @Nullable String text(Map<?, ?> section, String key) {
-        return section.get(key) instanceof String text ? text : null;
     }
 
     private static long number(@Nullable Object value) {

@@ -13,7 +13,6 @@ import io.tamada.operations.journal.OwnTerm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +33,14 @@ public record Takeover(
     /// Returns null unless the leader's journal shows a failover, or a leader that was shut down.
     static @Nullable Takeover of(HealthFacts facts) {
         MemberName leader = facts.servingLeader();
-        Map<?, ?> term = leader == null ? Map.of() : facts.report(leader).term();
-        Object kind = term.get(OwnTerm.KIND);
-        Instant since = time(term.get(OwnTerm.SINCE));
+        OwnTerm term = leader == null ? OwnTerm.NONE : facts.report(leader).term();
+        String former = term.formerLeader();
+        Instant since = time(term.since());
         if (leader == null
                 || facts.settings().isStandbyCluster()
                 || since == null
-                || !(term.get(OwnTerm.FORMER_LEADER) instanceof String former)
-                || !(ChangeKind.FAILOVER.code().equals(kind)
-                        || ChangeKind.HANDOVER.code().equals(kind))) {
+                || former == null
+                || !(term.kind() == ChangeKind.FAILOVER || term.kind() == ChangeKind.HANDOVER)) {
             return null;
         }
         // The journal records when the promotion began, and the timeline history when it completed.
@@ -54,7 +52,7 @@ public record Takeover(
                         ? null
                         : time(history.last().time());
         Instant at = promoted != null && promoted.isAfter(since) ? promoted : since;
-        Instant seen = time(term.get(OwnTerm.FORMER_SEEN));
+        Instant seen = time(term.formerLeaderSeen());
         Duration outage =
                 seen == null || Activity.blocksCommits(facts, former)
                         ? null
@@ -94,7 +92,7 @@ public record Takeover(
                     .formatted(
                             former, facts.missing().contains(former) ? "returns" : "has rejoined");
         }
-        return returned.term().containsKey(OwnTerm.REJOINED)
+        return returned.term().rejoined()
                 ? former
                         + " has rejoined and found no lost commits, unless their saved WAL was deleted since"
                 : "whether commits were lost is unknown, because %s has no record of them"

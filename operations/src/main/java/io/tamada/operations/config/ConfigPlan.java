@@ -171,7 +171,7 @@ public final class ConfigPlan {
         for (TrialResult trial : trials) {
             String member = trial.member().name().value();
             if (trial.wasTried()) {
-                judgeTrial(member, trial);
+                judgeTrial(member, trial.answer());
             } else if (lacksTrial && trial.wasDenied()) {
                 denials.add(member + ": " + trial.details());
                 add(Kind.PROBLEM, "not checked: " + trial.details() + "; " + CREDENTIALS)
@@ -189,27 +189,27 @@ public final class ConfigPlan {
         }
     }
 
-    private void judgeTrial(String member, TrialResult trial) {
-        for (String text : trial.texts("rejected")) {
-            if (changes() && trial.texts("already_rejected").contains(text)) {
+    private void judgeTrial(String member, TrialAnswer trial) {
+        for (String text : trial.rejected()) {
+            if (changes() && trial.alreadyRejected().contains(text)) {
                 add(Kind.WARNING, text + " (not caused by this change)").add(member);
             } else {
                 add(Kind.PROBLEM, text).add(member);
             }
         }
-        for (String setting : trial.texts("overridden")) {
+        for (String setting : trial.overridden()) {
             add(
                             Kind.NEEDS_CONFIRMATION,
                             setting
                                     + ": the change has no effect on this member, because its own file or environment overrides it; remove the setting there and reload")
                     .add(member);
         }
-        trial.texts("warnings").forEach(text -> add(Kind.WARNING, text).add(member));
+        trial.warnings().forEach(text -> add(Kind.WARNING, text).add(member));
         if (remarks.values().stream().noneMatch(members -> members.contains(member))) {
             add(Kind.NO_OBJECTION, "no objection").add(member);
         }
-        if (trial.restart().isPending()) {
-            restarts.put(member, trial.restart());
+        if (!trial.restart().isEmpty()) {
+            restarts.put(member, new PendingRestart(trial.restart()));
         }
     }
 

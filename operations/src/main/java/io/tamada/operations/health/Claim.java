@@ -13,9 +13,7 @@ import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.operations.protocol.MemberObservations;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -143,18 +141,6 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
     /// Whether the claim was observed to be true.
     public boolean isProven() {
         return Boolean.TRUE.equals(holds);
-    }
-
-    /// Returns the JSON form.
-    public Map<String, Object> document() {
-        return new TreeMap<>(
-                Map.of(
-                        "claim",
-                        id,
-                        "answer",
-                        holds == null ? "unknown" : holds ? "yes" : "no",
-                        "observation",
-                        observation));
     }
 
     public static Claim commitsSurvive(HealthFacts facts) {

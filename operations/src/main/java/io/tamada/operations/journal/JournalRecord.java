@@ -2,7 +2,6 @@ package io.tamada.operations.journal;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.JournalEntry;
 import io.tamada.ha.policy.ElectionJournalKeys;
 import io.tamada.ha.policy.Rule;
@@ -10,10 +9,8 @@ import io.tamada.ha.port.internal.ServerAction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /// An entry of a member's decision journal, as returned by `GET /journal`.
@@ -86,11 +83,11 @@ public record JournalRecord(
                 entry.at(),
                 member,
                 entry.sequence(),
-                entry.decision(),
-                entry.rule(),
-                entry.seen(),
+                entry.decision().strip(),
+                entry.rule().strip(),
+                entry.seen().strip(),
                 entry.because(),
-                entry.outcome(),
+                entry.outcome().strip(),
                 entry.times(),
                 entry.facts());
     }
@@ -124,41 +121,11 @@ public record JournalRecord(
         }
         List<JournalRecord> result = new ArrayList<>();
         for (Object item : items) {
-            if (item instanceof Map<?, ?> entry) {
-                Timestamps.parse(text(entry, "at"))
-                        .ifPresent(at -> result.add(of(member, at, entry)));
+            JournalEntry entry = EntryCodec.read(item);
+            if (entry != null) {
+                result.add(of(member, entry));
             }
         }
         return result;
-    }
-
-    private static JournalRecord of(String member, Instant at, Map<?, ?> entry) {
-        List<String> because =
-                entry.get("because") instanceof List<?> list
-                        ? list.stream().filter(Objects::nonNull).map(Object::toString).toList()
-                        : List.of();
-        Map<String, String> facts = new HashMap<>();
-        if (entry.get("facts") instanceof Map<?, ?> stored) {
-            stored.forEach((key, value) -> facts.put(String.valueOf(key), String.valueOf(value)));
-        }
-        return new JournalRecord(
-                at,
-                member,
-                number(entry, "sequence", 0),
-                text(entry, "decision"),
-                text(entry, "rule"),
-                text(entry, "seen"),
-                because,
-                text(entry, "outcome"),
-                number(entry, "times", 1),
-                facts);
-    }
-
-    private static String text(Map<?, ?> entry, String key) {
-        return Objects.toString(entry.get(key), "").strip();
-    }
-
-    private static long number(Map<?, ?> entry, String key, long defaultValue) {
-        return entry.get(key) instanceof Number n ? n.longValue() : defaultValue;
     }
 }

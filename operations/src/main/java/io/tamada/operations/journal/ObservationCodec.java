@@ -1,7 +1,6 @@
 package io.tamada.operations.journal;
 
 import io.tamada.dcs.JsonException;
-import io.tamada.ha.JournalEntry;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.LeaseGrant;
 import io.tamada.ha.journal.RecordedDecision;
@@ -17,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -74,25 +72,8 @@ public final class ObservationCodec {
     }
 
     public Map<String, @Nullable Object> write(RecordedDecision decision) {
-        Map<String, @Nullable Object> result = entry(decision.entry());
+        Map<String, @Nullable Object> result = EntryCodec.write(decision.entry());
         result.put("observation", observation(decision.seen()));
-        return result;
-    }
-
-    /// Converts a journal entry without its observation.
-    public Map<String, @Nullable Object> entry(JournalEntry entry) {
-        Map<String, @Nullable Object> result = new LinkedHashMap<>();
-        result.put("sequence", entry.sequence());
-        result.put("at", entry.at().toString());
-        result.put("seen", entry.seen());
-        result.put("rule", entry.rule());
-        result.put("decision", entry.decision());
-        result.put("because", entry.because());
-        result.put("outcome", entry.outcome());
-        result.put("times", entry.times());
-        if (!entry.facts().isEmpty()) {
-            result.put("facts", new TreeMap<>(entry.facts()));
-        }
         return result;
     }
 

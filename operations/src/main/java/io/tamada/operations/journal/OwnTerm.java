@@ -3,66 +3,53 @@ package io.tamada.operations.journal;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.policy.ElectionJournalKeys;
 import io.tamada.ha.policy.Rule;
-import java.util.Collections;
+import io.tamada.operations.protocol.JsonBinding.OmitEmpty;
+import io.tamada.operations.protocol.JsonBinding.OmitNulls;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// What a member's own journal says about its latest term as the leader. The member publishes it in
 /// its status, and the health report uses it to describe the last failover.
-public final class OwnTerm {
+///
+/// @param formerLeaderSeen when the former leader was last seen to renew its lease; null unless the
+///   lease ran out
+/// @param rejoined whether the term has ended, and the member has rejoined with the data of that
+///   term. It has then looked for commits that its successor lacks.
+/// @param since when the term began
+@OmitNulls
+public record OwnTerm(
+        @Nullable String formerLeader,
+        @Nullable String formerLeaderSeen,
+        @Nullable ChangeKind kind,
+        @OmitEmpty boolean rejoined,
+        @Nullable String since) {
 
-    /// The field of the status document.
-    public static final String FIELD = "term";
+    public static final OwnTerm NONE = new OwnTerm(null, null, null, false, null);
 
-    public static final String KIND = "kind";
-    public static final String SINCE = "since";
-    public static final String FORMER_LEADER = "former_leader";
-
-    /// When the former leader was last seen to renew its lease. Absent unless the lease ran out.
-    public static final String FORMER_SEEN = "former_leader_seen";
-
-    /// Present if the term has ended, and the member has rejoined with the data of that term. It
-    /// has then looked for commits that its successor lacks.
-    public static final String REJOINED = "rejoined";
-
-    private static final Set<Rule> CLONING = Set.of(Rule.CLONE, Rule.CLONE_WITHOUT_LEADER);
-
-    private OwnTerm() {}
-
-    /// Returns the JSON form; empty if the journal shows no term.
+    /// Returns [#NONE] if the journal shows no term.
     ///
     /// @param records the member's journal, oldest first
-    public static Map<String, Object> document(MemberName member, List<JournalRecord> records) {
+    public static OwnTerm of(MemberName member, List<JournalRecord> records) {
         int led = JournalSummary.last(records, r -> r.isAnyOf(JournalSummary.LEADING));
         if (led < 0) {
-            return Map.of();
+            return NONE;
         }
         List<JournalRecord> after = records.subList(led, records.size());
         if (after.stream().anyMatch(r -> r.isAnyOf(JournalSummary.FOLLOWING))) {
             boolean cloned =
                     after.stream()
                             .takeWhile(r -> !r.isAnyOf(JournalSummary.FOLLOWING))
-                            .anyMatch(r -> r.isAnyOf(CLONING));
-            return cloned ? Map.of() : Map.of(REJOINED, true);
+                            .anyMatch(r -> r.is(Rule.CLONE) || r.is(Rule.CLONE_WITHOUT_LEADER));
+            return cloned ? NONE : new OwnTerm(null, null, null, true, null);
         }
         JournalSummary term = JournalSummary.of(member.value(), records);
         if (term.since() == null) {
-            return Map.of();
+            return NONE;
         }
-        Map<String, Object> out = new TreeMap<>();
-        out.put(KIND, term.kind().code());
-        out.put(SINCE, term.since().toString());
-        if (term.former() != null) {
-            out.put(FORMER_LEADER, term.former());
-        }
+        String seen = null;
         for (JournalRecord decision : term.decisions()) {
-            String seen = decision.facts().get(ElectionJournalKeys.FORMER_SEEN);
-            if (seen != null) {
-                out.put(FORMER_SEEN, seen);
-            }
+            seen = decision.facts().getOrDefault(ElectionJournalKeys.FORMER_SEEN, seen);
         }
-        return Collections.unmodifiableMap(out);
+        return new OwnTerm(term.former(), seen, term.kind(), false, term.since().toString());
     }
 }

@@ -2,15 +2,13 @@ package io.tamada.operations.protocol;
 
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.upgrade.UpgradeCodec;
 import io.tamada.ha.upgrade.UpgradeRecord;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The result of a member's checks before a major upgrade: the response to `POST /upgrade`.
 ///
@@ -59,85 +57,86 @@ public record MemberCheck(
         findings = List.copyOf(findings);
     }
 
+    /// The JSON form. The fields that may be null are optional.
+    private record Document(
+            int oldVersion,
+            @Nullable String oldBinDir,
+            int newVersion,
+            @Nullable String newBinDir,
+            @Nullable String whyClone,
+            boolean delayed,
+            long dataBytes,
+            long freeBytes,
+            long freeWalBytes,
+            List<Remark> findings,
+            @Nullable Integer syncCount,
+            @Nullable List<String> syncStandbys) {
+
+        Document {
+            findings = List.copyOf(findings);
+        }
+    }
+
+    /// The JSON form of a finding. It blocks the upgrade unless it says otherwise.
+    private record Remark(
+            @Nullable Boolean blocks,
+            @Nullable String says,
+            @Nullable String advice,
+            @Nullable String code) {
+
+        static Remark of(Finding found) {
+            return new Remark(
+                    found.isCritical(), found.message(), found.remedy(), found.code().id());
+        }
+
+        Finding finding() {
+            AlarmCode known =
+                    Stream.of(SCHEMA, AFTERWARDS)
+                            .filter(each -> each.id().equals(code))
+                            .findFirst()
+                            .orElse(RISK);
+            return (Boolean.FALSE.equals(blocks) ? known : BLOCKED)
+                    .finding(Objects.toString(says, ""), Objects.toString(advice, ""));
+        }
+    }
+
     /// Returns the JSON form.
-    public Map<String, Object> document() {
-        Map<String, Object> out =
-                new LinkedHashMap<>(
-                        Map.of(
-                                "old_version",
-                                from.version(),
-                                "old_bin_dir",
-                                from.binDir(),
-                                "new_version",
-                                to.version(),
-                                "new_bin_dir",
-                                to.binDir(),
-                                "why_clone",
-                                whyClone,
-                                "delayed",
-                                delayed,
-                                "data_bytes",
-                                dataBytes,
-                                "free_bytes",
-                                freeBytes,
-                                "free_wal_bytes",
-                                freeWalBytes,
-                                "findings",
-                                findings.stream()
-                                        .map(each ->
-                                                Map.of(
-                                                        "blocks",
-                                                        each.isCritical(),
-                                                        "says",
-                                                        each.message(),
-                                                        "advice",
-                                                        each.remedy(),
-                                                        "code",
-                                                        each.code().id()))
-                                        .toList()));
-        out.put("sync_count", sync.count());
-        out.put("sync_standbys", sync.standbys());
-        return out;
+    public Map<String, @Nullable Object> document() {
+        return JsonBinding.write(
+                new Document(
+                        from.version(),
+                        from.binDir(),
+                        to.version(),
+                        to.binDir(),
+                        whyClone,
+                        delayed,
+                        dataBytes,
+                        freeBytes,
+                        freeWalBytes,
+                        findings.stream().map(Remark::of).toList(),
+                        sync.count(),
+                        sync.standbys()));
     }
 
     /// Reads the JSON form.
     ///
-    /// @throws IllegalArgumentException if a number is missing or invalid
-    public static MemberCheck parse(ConfigDocument in) {
-        List<Finding> findings = new ArrayList<>();
-        for (Object each : in.at("findings") instanceof List<?> list ? list : List.of()) {
-            if (each instanceof Map<?, ?> fields) {
-                AlarmCode code =
-                        Stream.of(SCHEMA, AFTERWARDS)
-                                .filter(known -> known.id().equals(fields.get("code")))
-                                .findFirst()
-                                .orElse(RISK);
-                findings.add(
-                        (Boolean.FALSE.equals(fields.get("blocks")) ? code : BLOCKED)
-                                .finding(
-                                        String.valueOf(fields.get("says")),
-                                        String.valueOf(fields.get("advice"))));
-            }
+    /// @throws IllegalArgumentException if a number or the findings are missing or invalid
+    public static MemberCheck parse(@Nullable Object tree) {
+        Document in = JsonBinding.readOrNull(tree, Document.class);
+        if (in == null || (in.syncStandbys() != null && in.syncCount() == null)) {
+            throw new IllegalArgumentException("a field is missing or invalid");
         }
         return new MemberCheck(
-                new UpgradeRecord.Programs(
-                        (int) number(in, "old_version"), UpgradeCodec.text(in, "old_bin_dir")),
-                new UpgradeRecord.Programs(
-                        (int) number(in, "new_version"), UpgradeCodec.text(in, "new_bin_dir")),
-                UpgradeCodec.text(in, "why_clone"),
-                Boolean.TRUE.equals(in.at("delayed")),
-                number(in, "data_bytes"),
-                number(in, "free_bytes"),
-                number(in, "free_wal_bytes"),
-                in.at("sync_standbys") instanceof List<?> names
-                        ? new SyncNeed(
-                                (int) number(in, "sync_count"),
-                                names.stream().map(String::valueOf).toList())
-                        : SyncNeed.NONE,
-                findings);
-    }
-
-    private static long number(ConfigDocument in, String name) {
-        return Long.parseLong(UpgradeCodec.text(in, name));
+                new UpgradeRecord.Programs(in.oldVersion(), Objects.toString(in.oldBinDir(), "")),
+                new UpgradeRecord.Programs(in.newVersion(), Objects.toString(in.newBinDir(), "")),
+                Objects.toString(in.whyClone(), ""),
+                in.delayed(),
+                in.dataBytes(),
+                in.freeBytes(),
+                in.freeWalBytes(),
+                in.syncStandbys() == null
+                        ? SyncNeed.NONE
+                        : new SyncNeed(Objects.requireNonNull(in.syncCount()), in.syncStandbys()),
+                in.findings().stream().map(Remark::finding).toList());
     }
 }

@@ -1,10 +1,6 @@
 package io.tamada.operations.protocol;
 
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// The result of a trial request or login from one member to another. The trial has no effect.
 ///
@@ -56,29 +52,9 @@ public record Rehearsal(Result result, String error) {
         public Rehearsal because(String error) {
             return new Rehearsal(this, error.substring(0, Math.min(error.length(), ERROR_MAX)));
         }
-
-        String code() {
-            return name().toLowerCase(Locale.ROOT);
-        }
     }
 
     public boolean hasFailed() {
         return result != Result.OK && result != Result.PENDING;
-    }
-
-    /// Returns the JSON form.
-    public Map<String, String> document() {
-        return hasFailed()
-                ? new TreeMap<>(Map.of("result", result.code(), "error", error))
-                : Map.of("result", result.code());
-    }
-
-    /// Parses the JSON form. A result that this release does not know is read as pending.
-    public static Rehearsal parse(Map<?, ?> document) {
-        return Stream.of(Result.values())
-                .filter(result -> result.code().equals(document.get("result")))
-                .map(result -> result.because(Objects.toString(document.get("error"), "")))
-                .findFirst()
-                .orElse(PENDING);
     }
 }

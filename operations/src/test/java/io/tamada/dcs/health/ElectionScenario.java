@@ -109,8 +109,8 @@ record ElectionScenario(
             Map<String, Object> own = new HashMap<>(Map.of("lineage", lineage().toString()));
             switch (trait) {
                 case NO_WATCHDOG -> own.put("promotion_obstacles", List.of("watchdog"));
-                case NO_DCS -> own.put(MemberReport.DCS_FAILS, true);
-                case REPLAYING -> own.put(MemberReport.REPLAYING, true);
+                case NO_DCS -> own.put("dcs_unreachable", true);
+                case REPLAYING -> own.put("replaying", true);
                 case NONE, PREFERRED, NOFAILOVER -> {}
             }
             Map<String, @Nullable Object> document = new HashMap<>();

@@ -4,15 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.policy.Rule;
+import io.tamada.operations.protocol.JsonBinding;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class OwnTermTest {
 
-    private static Map<String, Object> term(Rule... rules) {
+    private static Map<String, @Nullable Object> term(Rule... rules) {
         List<JournalRecord> records = new ArrayList<>();
         for (Rule rule : rules) {
             int n = records.size();
@@ -33,7 +35,7 @@ class OwnTermTest {
                             1,
                             facts));
         }
-        return OwnTerm.document(MemberName.of("b"), records);
+        return JsonBinding.write(OwnTerm.of(MemberName.of("b"), records));
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Members of different releases read each other's evidence.
@@ -21,16 +23,16 @@ class MemberObservationsTest {
                 "stalled_standbys":["c"],"synchronous_commit":"on",\
                 "transitional_settings":"raft.password","upgrade_check":"initdb"}\
                 """;
-        MemberObservations read = MemberObservations.parse(Json.parseObject(text));
+        MemberObservations read = read(Json.parseObject(text));
         assertThat(read.backlog()).isEqualTo(new MemberObservations.Backlog(90, 0));
         assertThat(read.toBuilder().build()).isEqualTo(read);
-        assertThat(Json.compact(read.document())).isEqualTo(text);
+        assertThat(Json.compact(JsonBinding.write(read))).isEqualTo(text);
     }
 
     @Test
     void an_invalid_or_unknown_field_is_no_evidence() {
         assertThat(
-                        MemberObservations.parse(
+                        read(
                                 Map.of(
                                         "archives",
                                         "yes",
@@ -41,6 +43,26 @@ class MemberObservationsTest {
                                         "later",
                                         true)))
                 .isEqualTo(MemberObservations.NONE);
-        assertThat(MemberObservations.NONE.document()).isEmpty();
+        assertThat(JsonBinding.write(MemberObservations.NONE)).isEmpty();
+    }
+
+    @Test
+    void a_route_or_a_result_of_a_later_release_is_no_failure() {
+        String text =
+                """
+                {"rehearsals":{"b":{"later":{"result":"refused"},"status":{"result":"later"}}}}\
+                """;
+        var routes =
+                Objects.requireNonNull(read(Json.parse(text)).rehearsals())
+                        .getOrDefault("b", Map.of());
+
+        assertThat(routes).containsOnlyKeys(Rehearsal.Route.STATUS);
+        assertThat(routes.values())
+                .extracting(MemberObservations.Rehearsed::outcome)
+                .containsExactly(Rehearsal.PENDING);
+    }
+
+    private static MemberObservations read(@Nullable Object tree) {
+        return JsonBinding.readWithDefaults(tree, MemberObservations.NONE);
     }
 }

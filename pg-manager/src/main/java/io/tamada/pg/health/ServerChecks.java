@@ -203,7 +203,7 @@ public final class ServerChecks implements AutoCloseable {
 
     /// Whether the standby was last seen with a `recovery_min_apply_delay`.
     public boolean delaysReplay() {
-        return observations(false).applyDelay() != null;
+        return observations(false).recoveryMinApplyDelay() != null;
     }
 
     public List<Finding> findings() {

@@ -2,22 +2,23 @@ package io.tamada.pg.server;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.io.file.DurableFiles;
 import io.tamada.io.file.InputReader;
+import io.tamada.operations.protocol.JsonBinding;
+import io.tamada.operations.protocol.JsonBinding.OmitNulls;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.ServerConfig;
 import java.io.IOException;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration that was last in effect on this member's server, kept in the data directory.
@@ -50,64 +51,98 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
         }
     }
 
+    /// The file.
+    @OmitNulls
+    private record Stored(
+            @Nullable String member, StoredConfig started, @Nullable StoredFallback fallback) {
+
+        static final Stored NONE = new Stored(null, StoredConfig.NONE, null);
+
+        static Stored read(DataDirectory data) {
+            try {
+                return JsonBinding.readWithDefaults(
+                        Json.parse(InputReader.stored(SideFile.START_RECORD.of(data.root()))),
+                        NONE);
+            } catch (IOException | JsonException _) {
+                return NONE;
+            }
+        }
+    }
+
+    private record StoredFallback(StoredConfig failed, String reason, Set<String> settings) {
+
+        StoredFallback {
+            Stream.of(failed, reason, settings).forEach(Objects::requireNonNull);
+        }
+    }
+
+    private record StoredConfig(
+            Map<String, String> parameters,
+            @Nullable List<String> pgHba,
+            @Nullable List<String> pgIdent,
+            @Nullable List<String> pgHosts,
+            @Nullable String customConf) {
+
+        static final StoredConfig NONE = new StoredConfig(Map.of(), null, null, null, null);
+
+        StoredConfig {
+            Objects.requireNonNull(parameters);
+        }
+
+        static StoredConfig of(ServerConfig config) {
+            return new StoredConfig(
+                    config.parameters(),
+                    config.hba(),
+                    config.ident(),
+                    config.hosts(),
+                    config.customConf());
+        }
+
+        ServerConfig config() {
+            return new ServerConfig(parameters, pgHba, pgIdent, pgHosts, customConf);
+        }
+    }
+
     /// Returns null if this member has no record. A clone or a rewind copies the record of another
     /// member, which is ignored.
     public static @Nullable StartRecord read(DataDirectory data, MemberName name) {
-        try {
-            ConfigDocument file =
-                    ConfigDocument.of(
-                            Json.parseObject(
-                                    InputReader.stored(SideFile.START_RECORD.of(data.root()))));
-            if (!name.value().equals(file.at("member"))) {
-                return null;
-            }
-            List<String> settings = lines(file.at("fallback", "settings"));
-            return new StartRecord(
-                    config(file.section("started")),
-                    settings == null
-                            ? null
-                            : new Fallback(
-                                    config(file.section("fallback", "failed")),
-                                    new TreeSet<>(settings),
-                                    String.valueOf(file.at("fallback", "reason"))));
-        } catch (IOException | JsonException e) {
+        Stored file = Stored.read(data);
+        if (!name.value().equals(file.member())) {
             return null;
         }
+        StoredFallback kept = file.fallback();
+        return new StartRecord(
+                file.started().config(),
+                kept == null
+                        ? null
+                        : new Fallback(
+                                kept.failed().config(),
+                                new TreeSet<>(kept.settings()),
+                                kept.reason()));
     }
 
     /// Whether another member's server was the last to run on this data, as in a disk snapshot.
     public static boolean belongsToAnotherMember(DataDirectory data, MemberName name) {
-        try {
-            return Json.parseObject(InputReader.stored(SideFile.START_RECORD.of(data.root())))
-                                    .get("member")
-                            instanceof String member
-                    && !member.equals(name.value());
-        } catch (IOException | JsonException _) {
-            return false;
-        }
+        String member = Stored.read(data).member();
+        return member != null && !member.equals(name.value());
     }
 
     /// A failure is only logged: the server runs without this file.
     public void write(DataDirectory data, MemberName name) {
-        Map<String, Object> file = new LinkedHashMap<>();
-        file.put("member", name.value());
-        file.put("started", tree(started));
-        if (fallback != null) {
-            file.put(
-                    "fallback",
-                    new TreeMap<>(
-                            Map.of(
-                                    "failed",
-                                    tree(fallback.failed()),
-                                    "settings",
-                                    List.copyOf(fallback.settings()),
-                                    "reason",
-                                    fallback.reason())));
-        }
+        Stored file =
+                new Stored(
+                        name.value(),
+                        StoredConfig.of(started),
+                        fallback == null
+                                ? null
+                                : new StoredFallback(
+                                        StoredConfig.of(fallback.failed()),
+                                        fallback.reason(),
+                                        fallback.settings()));
         try {
             DurableFiles.write(
                     SideFile.START_RECORD.of(data.root()),
-                    Json.compact(file),
+                    Json.compact(JsonBinding.write(file)),
                     DurableFiles.permissionsIn(data.root()));
         } catch (IOException e) {
             LOG.log(
@@ -116,32 +151,5 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
                     SideFile.START_RECORD.of(data.root()),
                     e.toString());
         }
-    }
-
-    private static Map<String, @Nullable Object> tree(ServerConfig config) {
-        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
-        tree.put("parameters", config.parameters());
-        tree.put(ServerConfig.HBA, config.hba());
-        tree.put(ServerConfig.IDENT, config.ident());
-        tree.put(ServerConfig.HOSTS, config.hosts());
-        tree.put(ServerConfig.CUSTOM_CONF, config.customConf());
-        return tree;
-    }
-
-    private static ServerConfig config(ConfigDocument tree) {
-        Map<String, String> parameters = new TreeMap<>();
-        tree.section("parameters")
-                .root()
-                .forEach((name, value) -> parameters.put(name, String.valueOf(value)));
-        return new ServerConfig(
-                parameters,
-                lines(tree.at(ServerConfig.HBA)),
-                lines(tree.at(ServerConfig.IDENT)),
-                lines(tree.at(ServerConfig.HOSTS)),
-                tree.at(ServerConfig.CUSTOM_CONF) instanceof String file ? file : null);
-    }
-
-    private static @Nullable List<String> lines(@Nullable Object value) {
-        return value instanceof List<?> list ? list.stream().map(String::valueOf).toList() : null;
     }
 }

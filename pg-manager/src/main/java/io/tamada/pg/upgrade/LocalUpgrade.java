@@ -247,13 +247,12 @@ public final class LocalUpgrade {
         }
     }
 
-    /// Returns this member's free space. If a held standby cannot keep its table files, it also
-    /// returns the size of a clone of this member. The map is empty if the space is unknown.
-    public Map<String, Object> space() {
+    /// Measures this member's free space, and the size of a clone if the held standby needs one.
+    public CloneSpace space() {
         try {
-            return Files.isDirectory(root) ? CloneSpace.of(root) : Map.of();
+            return Files.isDirectory(root) ? CloneSpace.of(root) : CloneSpace.UNKNOWN;
         } catch (IOException _) {
-            return Map.of();
+            return CloneSpace.UNKNOWN;
         }
     }
 

@@ -8,6 +8,7 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.operations.protocol.JsonBinding;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import java.io.IOException;
@@ -63,7 +64,7 @@ class UsersSettingsTest extends ServerFixture {
         standby.succeed(start);
         for (TestServer server : List.of(primary, standby)) {
             server.await("the check", _ -> server.manager.observations().archives() != null);
-            assertThat(server.manager.observations().document())
+            assertThat(JsonBinding.write(server.manager.observations()))
                     .containsEntry("archives", server.equals(primary))
                     .containsEntry("offers_tls", false);
         }

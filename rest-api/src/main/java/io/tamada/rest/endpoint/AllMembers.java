@@ -8,11 +8,14 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.rest.MemberRelay;
 import io.tamada.rest.MemberRelay.Reply;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests to several members at once.
@@ -26,15 +29,19 @@ record AllMembers(HaNode node) {
     ///
     /// @param call must have a timeout
     /// @param cancelled the result of a call that did not complete
-    <T> List<T> ask(Collection<MemberStatus> members, Call<T> call, Supplier<T> cancelled) {
-        List<Future<T>> replies;
+    <T> List<T> ask(
+            Collection<MemberStatus> members, Call<T> call, Function<MemberStatus, T> cancelled) {
+        Map<MemberStatus, Future<T>> replies = new LinkedHashMap<>();
         try (ExecutorService calls = PlatformThreads.pool("rest-survey")) {
-            replies = members.stream().map(member -> calls.submit(() -> call.to(member))).toList();
+            members.forEach(member -> replies.put(member, calls.submit(() -> call.to(member))));
         }
-        return replies.stream()
-                .map(reply ->
-                        reply.state() == Future.State.SUCCESS ? reply.resultNow() : cancelled.get())
-                .toList();
+        List<T> results = new ArrayList<>();
+        replies.forEach((member, reply) ->
+                results.add(
+                        reply.state() == Future.State.SUCCESS
+                                ? reply.resultNow()
+                                : cancelled.apply(member)));
+        return results;
     }
 
     boolean isSelf(MemberStatus member) {

@@ -1,13 +1,12 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.operations.protocol.ErrorCode;
+import io.tamada.operations.protocol.OperationStatus;
 import io.tamada.rest.http.MemoryPool;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,15 +31,10 @@ public final class AsyncOperations implements AutoCloseable {
 
     private static final int BODIES_BYTES = 6 << 20;
 
-    /// @param answer null while the operation is running
-    private record Tracked(String command, Instant at, @Nullable Result answer) {}
-
-    private record Result(int status, @Nullable String code, String text) {}
-
     private final TimeSource time;
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(PlatformThreads.factory("rest-operation"));
-    private final Map<Long, Tracked> entries = new LinkedHashMap<>();
+    private final Map<Long, OperationStatus> entries = new LinkedHashMap<>();
     private final MemoryPool bodies = new MemoryPool(BODIES_BYTES);
     private long last;
 
@@ -87,7 +81,8 @@ public final class AsyncOperations implements AutoCloseable {
     }
 
     private static Response withOperationId(int status, long number) {
-        return Response.json(status, Map.of("operation", number)).with("Location", PATH + number);
+        return Response.json(status, new OperationStatus.Id(number))
+                .with("Location", PATH + number);
     }
 
     private static Response answer(Endpoint endpoint, Request request) {
@@ -115,41 +110,41 @@ public final class AsyncOperations implements AutoCloseable {
             entries.remove(done);
         }
         String command = request.method() + " " + request.path();
-        entries.put(++last, new Tracked(command, time.wall(), null));
+        entries.put(++last, new OperationStatus(command, time.wall(), null, null, null));
         return last;
     }
 
     private synchronized void finish(Long number, Response answer) {
         long length = 0;
         for (Long newestFirst : List.copyOf(entries.keySet()).reversed()) {
-            if (entries.get(newestFirst) instanceof Tracked(_, _, Result(_, _, String text))) {
+            if (entries.get(newestFirst) instanceof OperationStatus(_, _, _, _, String text)
+                    && text != null) {
                 length += text.length();
                 if (length > RESULTS_LENGTH_MAX) {
                     entries.remove(newestFirst);
                 }
             }
         }
-        Result result =
-                new Result(
-                        answer.status(), answer.withImpliedErrorCode().code(), answer.bodyText());
-        entries.computeIfPresent(number, (_, b) -> new Tracked(b.command(), b.at(), result));
+        String error = answer.withImpliedErrorCode().code();
+        entries.computeIfPresent(
+                number,
+                (_, running) ->
+                        new OperationStatus(
+                                running.command(),
+                                running.began(),
+                                answer.status(),
+                                error,
+                                answer.bodyText()));
     }
 
     /// Returns the current state of an operation.
     synchronized Response get(Request request) {
         String number = request.path().substring(request.path().lastIndexOf('/') + 1);
-        Tracked operation = number.matches("\\d{1,18}") ? entries.get(Long.valueOf(number)) : null;
-        if (operation == null) {
-            return Response.text(404, "Unknown or expired operation ID");
-        }
-        Result answer = operation.answer();
-        Map<String, @Nullable Object> result = new LinkedHashMap<>();
-        result.put("command", operation.command());
-        result.put("began", Timestamps.iso(operation.at()));
-        result.put("status", answer == null ? null : answer.status());
-        result.put("error", answer == null ? null : answer.code());
-        result.put("answer", answer == null ? null : answer.text());
-        return Response.json(200, result);
+        OperationStatus operation =
+                number.matches("\\d{1,18}") ? entries.get(Long.valueOf(number)) : null;
+        return operation == null
+                ? Response.text(404, "Unknown or expired operation ID")
+                : Response.json(200, operation);
     }
 
     @Override

@@ -14,10 +14,10 @@ import io.tamada.operations.config.ConfigPlan;
 import io.tamada.operations.config.ConfigPlan.Kind;
 import io.tamada.operations.config.ConfigPlan.Remark;
 import io.tamada.operations.config.ConfigRefusalText;
+import io.tamada.operations.config.TrialAnswer;
 import io.tamada.operations.config.TrialResult;
 import io.tamada.operations.plan.internal.Plan;
 import io.tamada.operations.protocol.ErrorCode;
-import io.tamada.operations.protocol.JsonBinding;
 import io.tamada.rest.MemberRelay.Reply;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
@@ -25,8 +25,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// Gathers the facts for a [ConfigPlan], and returns the plan or stores its result.
 ///
@@ -34,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 record ConfigEditEndpoint(
         HaNode node, DcsCommands store, ConfigEndpoint config, Endpoint ownCheck) {
 
-    private record ShownRemark(
+    record ShownRemark(
             List<String> members, String message, boolean refuses, boolean needsConfirmation) {
 
         static ShownRemark of(Remark remark, List<String> members) {
@@ -47,6 +45,16 @@ record ConfigEditEndpoint(
                     members, message, remark.isProblem(), remark.kind() == Kind.NEEDS_CONFIRMATION);
         }
     }
+
+    /// The response to a dry run.
+    record Review(
+            String revision,
+            ConfigDocument current,
+            ConfigDocument config,
+            List<String> conflicts,
+            boolean acceptable,
+            List<ShownRemark> findings,
+            String basis) {}
 
     static OpenApiOperation operation() {
         return OpenApiOperation.of(
@@ -122,27 +130,29 @@ record ConfigEditEndpoint(
                 return own;
             }
             Reply ownReply = new Reply.Answered(own.status(), "", own.bodyText());
-            TrialResult review =
-                    result(MemberStatus.builder(node.status().member().name()).build(), ownReply);
+            TrialAnswer review =
+                    result(MemberStatus.builder(node.status().member().name()).build(), ownReply)
+                            .answer();
             plan =
                     new ConfigPlan(
                             view,
                             before,
                             after,
-                            review.texts("problems"),
-                            review.texts("notes"),
+                            review.problems(),
+                            review.notes(),
                             trials(view, candidate, ownReply));
         }
         if (dryRun) {
-            Map<String, Object> document = new LinkedHashMap<>();
-            document.put("revision", current.revision().value());
-            document.put("current", before.root());
-            document.put("config", after.root());
-            document.put("conflicts", conflicts);
-            document.put("acceptable", conflicts.isEmpty() && plan.problems().isEmpty());
-            document.put("findings", findings(plan));
-            document.put("basis", plan.accepted().token());
-            return Response.json(200, document);
+            return Response.json(
+                    200,
+                    new Review(
+                            current.revision().value(),
+                            before,
+                            after,
+                            conflicts,
+                            conflicts.isEmpty() && plan.problems().isEmpty(),
+                            findings(plan),
+                            plan.accepted().token()));
         }
         if (!plan.problems().isEmpty()) {
             return Response.error(
@@ -155,23 +165,12 @@ record ConfigEditEndpoint(
 
     private List<TrialResult> trials(ClusterView view, String candidate, Reply own) {
         AllMembers all = new AllMembers(node);
-        List<MemberStatus> members = List.copyOf(view.members().values());
-        List<Reply> replies =
-                all.ask(
-                        members,
-                        member ->
-                                all.isSelf(member)
-                                        ? own
-                                        : all.send(
-                                                member,
-                                                "POST",
-                                                "/config-check",
-                                                candidate,
-                                                TrialResult.TIMEOUT),
-                        () -> new Reply.NoMemberResponse("the request was cancelled"));
-        return IntStream.range(0, members.size())
-                .mapToObj(i -> result(members.get(i), replies.get(i)))
-                .toList();
+        AllMembers.Call<Reply> trial =
+                member -> all.send(member, "POST", "/config-check", candidate, TrialResult.TIMEOUT);
+        return all.ask(
+                view.members().values(),
+                member -> result(member, all.isSelf(member) ? own : trial.to(member)),
+                member -> TrialResult.of(member, 0, "", "the request was cancelled"));
     }
 
     private static TrialResult result(MemberStatus member, Reply reply) {
@@ -182,7 +181,7 @@ record ConfigEditEndpoint(
         };
     }
 
-    private static List<Map<String, @Nullable Object>> findings(ConfigPlan plan) {
+    private static List<ShownRemark> findings(ConfigPlan plan) {
         Map<Remark, List<String>> remarks = new LinkedHashMap<>(plan.remarks());
         if (plan.problems().isEmpty()) {
             plan.restarts()
@@ -192,7 +191,7 @@ record ConfigEditEndpoint(
         }
         return remarks.entrySet().stream()
                 .filter(entry -> entry.getKey().kind() != Kind.NO_OBJECTION)
-                .map(entry -> JsonBinding.write(ShownRemark.of(entry.getKey(), entry.getValue())))
+                .map(entry -> ShownRemark.of(entry.getKey(), entry.getValue()))
                 .toList();
     }
 

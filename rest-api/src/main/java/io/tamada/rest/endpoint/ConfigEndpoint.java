@@ -21,9 +21,8 @@ import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -40,6 +39,8 @@ public final class ConfigEndpoint {
 
     /// Each conflict means that another change has been stored.
     private static final int PATCHES_MAX = RequestLimiter.COMMANDS_MAX;
+
+    record DryRun(ConfigDocument config, List<String> notes) {}
 
     private final HaNode node;
     private final DcsCommands store;
@@ -172,12 +173,9 @@ public final class ConfigEndpoint {
         if (refusal != null || !request.hasFlag(DRY_RUN)) {
             return refusal;
         }
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("config", after.root());
-        result.put(
-                "notes",
-                added(ClusterSettings.of(before).problems(), ClusterSettings.of(after).problems()));
-        return Response.json(200, result);
+        List<String> notes = new ArrayList<>(ClusterSettings.of(after).problems());
+        notes.removeAll(ClusterSettings.of(before).problems());
+        return Response.json(200, new DryRun(after, notes));
     }
 
     /// Returns why the configuration cannot be stored; null if it can.
@@ -196,10 +194,6 @@ public final class ConfigEndpoint {
                         ErrorCode.INVALID_CONFIG,
                         "Invalid configuration; nothing was changed. "
                                 + ConfigRefusalText.of(mistakes));
-    }
-
-    private static List<String> added(List<String> before, List<String> after) {
-        return after.stream().filter(line -> !before.contains(line)).toList();
     }
 
     private Response replace(Request request, ClusterView view, ConfigDocument given)

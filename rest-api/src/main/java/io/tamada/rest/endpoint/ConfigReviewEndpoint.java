@@ -3,7 +3,9 @@ package io.tamada.rest.endpoint;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.internal.ConfigSecrets;
+import io.tamada.operations.config.TrialAnswer;
 import io.tamada.operations.protocol.ErrorCode;
+import io.tamada.operations.protocol.HistoryEntry;
 import io.tamada.operations.protocol.JsonBinding;
 import io.tamada.rest.ConfigService;
 import io.tamada.rest.HostProgram;
@@ -20,8 +22,6 @@ record ConfigReviewEndpoint(HostProgram program) {
 
     private static final String NO_SERVICE =
             "The application that hosts this member does not support this request.";
-
-    private record HistoryEntry(List<String> changes, String time) {}
 
     static OpenApiOperation checkOperation() {
         return OpenApiOperation.of(
@@ -66,11 +66,16 @@ record ConfigReviewEndpoint(HostProgram program) {
                                         200, document(service.check(ConfigDocument.of(body)))));
     }
 
-    private static Map<String, @Nullable Object> document(ConfigService.Check check) {
-        Map<String, @Nullable Object> document = JsonBinding.write(check);
-        document.put("restart", JsonBinding.write(check.restart()).get("reasons"));
-        document.put("restart_order", order(check.restart()));
-        return document;
+    private static TrialAnswer document(ConfigService.Check check) {
+        return new TrialAnswer(
+                check.problems(),
+                check.notes(),
+                check.rejected(),
+                check.alreadyRejected(),
+                check.warnings(),
+                check.overridden(),
+                check.restart().reasons(),
+                order(check.restart()));
     }
 
     static List<String> order(PendingRestart restart) {

@@ -14,10 +14,10 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.operations.health.Claim;
 import io.tamada.operations.health.FailoverTime;
 import io.tamada.operations.health.HealthFacts;
+import io.tamada.operations.protocol.JsonBinding.Inline;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -52,6 +52,17 @@ final class HealthSurvey {
             List<Claim> evidence,
             long atNanos) {}
 
+    /// The response to `GET /verdict`.
+    record Document(Inline verdict, @Nullable Long failoverSeconds, List<Evidence> evidence) {}
+
+    record Evidence(String answer, String claim, String observation) {
+
+        static Evidence of(Claim claim) {
+            String answer = claim.holds() == null ? "unknown" : claim.isProven() ? "yes" : "no";
+            return new Evidence(answer, claim.id(), claim.observation());
+        }
+    }
+
     private final HaNode node;
     private final AllMembers all;
     private final Executor threads = PlatformThreads.pool("rest-survey");
@@ -68,12 +79,12 @@ final class HealthSurvey {
     }
 
     /// Returns the verdict with its evidence. Waits for at most three rounds of requests.
-    Map<String, @Nullable Object> document() throws InterruptedException {
+    Document document() throws InterruptedException {
         Result result = current();
-        Map<String, @Nullable Object> document = result.health().document(node.time().wall());
-        document.put("failover_seconds", result.failoverSeconds());
-        document.put("evidence", result.evidence().stream().map(Claim::document).toList());
-        return document;
+        return new Document(
+                new Inline(result.health().document(node.time().wall())),
+                result.failoverSeconds(),
+                result.evidence().stream().map(Evidence::of).toList());
     }
 
     Result current() throws InterruptedException {
@@ -171,7 +182,7 @@ final class HealthSurvey {
         return all.ask(
                 members,
                 member -> ask(member, path, timeout),
-                () -> MemberReport.unreachable("the request was cancelled"));
+                _ -> MemberReport.unreachable("the request was cancelled"));
     }
 
     private MemberReport ask(MemberStatus member, String path, Duration timeout)

@@ -1,12 +1,12 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.operations.journal.AbandonedRequests;
+import io.tamada.operations.journal.ChangeKind;
 import io.tamada.operations.journal.JournalRecord;
 import io.tamada.operations.journal.JournalSummary;
 import io.tamada.operations.journal.LeaderChanges;
@@ -16,9 +16,7 @@ import io.tamada.rest.http.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +27,27 @@ record LeaderChangesEndpoint(HaNode node) {
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
     private static final int CHANGES_MAX = 20;
     private static final int STEPS_MAX = 40;
+
+    record Document(List<Change> changes, List<String> unavailable) {}
+
+    record Change(
+            @Nullable String from,
+            @Nullable String to,
+            @Nullable Instant at,
+            ChangeKind kind,
+            String reason,
+            @Nullable TimelineSwitch timelineSwitch,
+            List<Step> steps) {}
+
+    record TimelineSwitch(int timeline, String lsn, String reason) {}
+
+    record Step(
+            Instant at,
+            String member,
+            String rule,
+            String decision,
+            List<String> because,
+            String outcome) {}
 
     static OpenApiOperation operation() {
         return OpenApiOperation.of(
@@ -48,7 +67,7 @@ record LeaderChangesEndpoint(HaNode node) {
         List<MemberStatus> asked =
                 view.members().values().stream().filter(m -> m.software() != null).toList();
         List<Optional<List<JournalRecord>>> journals =
-                new AllMembers(node).ask(asked, this::journal, Optional::empty);
+                new AllMembers(node).ask(asked, this::journal, _ -> Optional.empty());
         List<JournalRecord> records = new ArrayList<>();
         List<String> unavailable = new ArrayList<>();
         for (int i = 0; i < asked.size(); i++) {
@@ -61,15 +80,12 @@ record LeaderChangesEndpoint(HaNode node) {
         TimelineHistory history = Objects.requireNonNullElse(view.history(), TimelineHistory.EMPTY);
         List<LeaderChanges.Change> changes = new ArrayList<>(LeaderChanges.of(history, records));
         AbandonedRequests.in(records).forEach(abandoned -> insert(abandoned, changes));
-        Map<String, Object> document = new LinkedHashMap<>();
-        document.put(
-                "changes",
+        List<Change> latest =
                 changes.reversed().stream()
                         .limit(CHANGES_MAX)
                         .map(LeaderChangesEndpoint::change)
-                        .toList());
-        document.put("unavailable", unavailable);
-        return Response.json(200, document);
+                        .toList();
+        return Response.json(200, new Document(latest, unavailable));
     }
 
     /// Inserts an abandoned request at its place in time. The list cannot simply be sorted, because
@@ -110,41 +126,33 @@ record LeaderChangesEndpoint(HaNode node) {
         }
     }
 
-    private static Map<String, @Nullable Object> change(LeaderChanges.Change change) {
+    private static Change change(LeaderChanges.Change change) {
         JournalSummary summary = change.summary();
         List<JournalRecord> steps = new ArrayList<>(change.steps());
         if (steps.size() > STEPS_MAX) {
             steps.subList(STEPS_MAX / 2, steps.size() - STEPS_MAX / 2).clear();
         }
-        Map<String, @Nullable Object> out = new LinkedHashMap<>();
-        out.put("from", summary.former());
-        out.put("to", change.leader());
-        out.put("at", summary.since() == null ? null : Timestamps.iso(summary.since()));
-        out.put("kind", summary.kind().code());
-        out.put("reason", summary.reason());
-        out.put(
-                "timeline_switch",
-                change.timelineSwitch() == null ? null : timelineSwitch(change.timelineSwitch()));
-        out.put("steps", steps.stream().map(LeaderChangesEndpoint::step).toList());
-        return out;
+        TimelineHistory.Switch line = change.timelineSwitch();
+        return new Change(
+                summary.former(),
+                change.leader(),
+                summary.since(),
+                summary.kind(),
+                summary.reason(),
+                line == null
+                        ? null
+                        : new TimelineSwitch(
+                                line.parent().value(), line.at().toString(), line.reason()),
+                steps.stream().map(LeaderChangesEndpoint::step).toList());
     }
 
-    private static Map<String, Object> timelineSwitch(TimelineHistory.Switch line) {
-        Map<String, Object> out = new LinkedHashMap<>();
-        out.put("timeline", line.parent().value());
-        out.put("lsn", line.at().toString());
-        out.put("reason", line.reason());
-        return out;
-    }
-
-    private static Map<String, Object> step(JournalRecord record) {
-        Map<String, Object> out = new LinkedHashMap<>();
-        out.put("at", Timestamps.iso(record.at()));
-        out.put("member", record.member());
-        out.put("rule", record.rule());
-        out.put("decision", record.decision());
-        out.put("because", record.because());
-        out.put("outcome", record.outcome());
-        return out;
+    private static Step step(JournalRecord record) {
+        return new Step(
+                record.at(),
+                record.member(),
+                record.rule(),
+                record.decision(),
+                record.because(),
+                record.outcome());
     }
 }

@@ -9,6 +9,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.operations.health.HealthFacts;
+import io.tamada.operations.plan.Candidate;
 import io.tamada.operations.plan.Consequence;
 import io.tamada.operations.plan.Consequence.Severity;
 import io.tamada.operations.plan.internal.Candidates;
@@ -20,12 +21,11 @@ import io.tamada.operations.plan.internal.RemovalPlan;
 import io.tamada.operations.plan.internal.TagPlan;
 import io.tamada.operations.plan.internal.TagRequest;
 import io.tamada.operations.protocol.ErrorCode;
-import io.tamada.operations.protocol.JsonBinding;
+import io.tamada.operations.protocol.JsonBinding.OmitEmpty;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -128,6 +128,35 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
         }
     }
 
+    record Document(
+            boolean possible,
+            List<String> steps,
+            List<Effect> effects,
+            @Nullable String basis,
+            @Nullable MemberName leader,
+            @Nullable MemberName candidate,
+            @Nullable MemberName bestCandidate,
+            List<Candidate> candidates,
+            boolean needsCandidate,
+            boolean canSchedule) {}
+
+    record Effect(
+            Severity severity,
+            String code,
+            String message,
+            boolean needsConfirmation,
+            @OmitEmpty @Nullable String scheduledAt) {
+
+        static Effect of(Consequence cost) {
+            return new Effect(
+                    cost.severity(),
+                    cost.code(),
+                    cost.message(),
+                    cost.needsConfirmation(),
+                    Objects.toString(cost.scheduledAt(), null));
+        }
+    }
+
     static OpenApiOperation operation() {
         return OpenApiOperation.of(
                         "Asks all members, and returns what an action would do and cost. Changes nothing. To run only what was confirmed, add the same parameters and the plan's `basis` to the query of the command. If the plan has a new effect or is no longer possible, the command then responds with 409.")
@@ -209,7 +238,7 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
         return present.apply(query, query.plan());
     }
 
-    private static Map<String, @Nullable Object> document(Query query, Plan plan) {
+    private static Document document(Query query, Plan plan) {
         HealthFacts facts = query.facts();
         List<Consequence> effects = new ArrayList<>();
         if (!facts.dcsReachable()) {
@@ -226,31 +255,17 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
         }
         MemberName leader = facts.view().leaderName();
         Candidates candidates = query.action().changesLeader() ? new Candidates(facts) : null;
-        Map<String, @Nullable Object> out = new LinkedHashMap<>();
-        out.put("possible", plan instanceof Plan.Ready);
-        out.put("steps", plan instanceof Plan.Ready ready ? ready.steps() : List.of());
-        out.put("effects", effects.stream().map(PlanEndpoint::effect).toList());
-        out.put(BASIS, plan instanceof Plan.Ready ready ? ready.token() : null);
-        out.put("leader", Objects.toString(leader, null));
-        out.put("candidate", candidates == null ? null : Objects.toString(query.candidate(), null));
-        out.put(
-                "best_candidate",
-                candidates == null ? null : Objects.toString(candidates.best(), null));
-        out.put(
-                "candidates",
-                candidates == null
-                        ? List.of()
-                        : candidates.all().stream().map(JsonBinding::write).toList());
-        out.put("needs_candidate", query.needsCandidate());
-        out.put("can_schedule", leader != null && !facts.settings().paused());
-        return out;
-    }
-
-    private static Map<String, @Nullable Object> effect(Consequence consequence) {
-        Map<String, @Nullable Object> out = JsonBinding.write(consequence);
-        // Omit the field if it is null, and otherwise write it in Java's format.
-        out.compute("scheduled_at", (_, _) -> Objects.toString(consequence.scheduledAt(), null));
-        return out;
+        return new Document(
+                plan instanceof Plan.Ready,
+                plan instanceof Plan.Ready ready ? ready.steps() : List.of(),
+                effects.stream().map(Effect::of).toList(),
+                plan instanceof Plan.Ready ready ? ready.token() : null,
+                leader,
+                candidates == null ? null : query.candidate(),
+                candidates == null ? null : candidates.best(),
+                candidates == null ? List.of() : candidates.all(),
+                query.needsCandidate(),
+                leader != null && !facts.settings().paused());
     }
 
     private static String code(Enum<?> constant) {

@@ -106,9 +106,9 @@ public final class ReadEndpoints {
     }
 
     /// The cached description of the member's latest term, which changes only with a decision.
-    private record Term(String rule, int timeline, Map<String, Object> document) {}
+    private record Term(String rule, int timeline, OwnTerm term) {}
 
-    private Map<String, Object> term(HaStatus status) {
+    private OwnTerm term(HaStatus status) {
         Term known = term;
         int timeline = status.lineage().timeline();
         if (known == null || !known.rule().equals(status.rule()) || known.timeline() != timeline) {
@@ -117,10 +117,10 @@ public final class ReadEndpoints {
                     node.journal(JOURNAL_MAX).stream()
                             .map(entry -> JournalRecord.of(name.value(), entry))
                             .toList();
-            known = new Term(status.rule(), timeline, OwnTerm.document(name, journal));
+            known = new Term(status.rule(), timeline, OwnTerm.of(name, journal));
             term = known;
         }
-        return known.document();
+        return known.term();
     }
 
     /// The cached status document of one snapshot. Load balancers request it many times per
@@ -208,16 +208,7 @@ public final class ReadEndpoints {
     }
 
     Response live(Request request) {
-        HaStatus status = node.status();
-        Map<String, @Nullable Object> document =
-                LiveJson.of(
-                        status,
-                        node.time().wall(),
-                        node.time().nanos(),
-                        ProcessHandle.current().pid());
-        document.put("server_outdated", node.isServerOutdated().orElse(null));
-        document.put("config", LiveJson.config(status, node.hasApplied(status)));
-        return Response.json(200, document);
+        return Response.json(200, LiveJson.of(node));
     }
 
     /// Caches the page briefly. Rendering it for every request at a high rate would cause garbage

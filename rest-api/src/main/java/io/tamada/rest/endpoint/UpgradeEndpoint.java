@@ -1,9 +1,10 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.operations.protocol.MemberCheck;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Handles `/upgrade`, which reports the facts about a major upgrade that only this member's host
 /// knows.
@@ -19,12 +20,17 @@ record UpgradeEndpoint(HostProgram program) {
                 body ->
                         body.get("bin_dir") instanceof String binDir
                                         && binDir.matches("/\\P{Cntrl}*")
-                                ? answer(program.checkUpgrade(binDir))
+                                ? check(binDir)
                                 : Response.text(400, "bin_dir must be an absolute path"));
     }
 
-    private static Response answer(Map<String, Object> document) {
-        return document.isEmpty()
+    private Response check(String binDir) throws InterruptedException {
+        MemberCheck check = program.checkUpgrade(binDir);
+        return answer(check == null ? null : check.document());
+    }
+
+    private static Response answer(@Nullable Object document) {
+        return document == null
                 ? Response.text(501, "this member does not support major upgrades")
                 : Response.json(200, document);
     }

@@ -3,6 +3,7 @@ package io.tamada.rest.format;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.JournalEntry;
 import io.tamada.ha.journal.RecordedDecision;
+import io.tamada.operations.journal.EntryCodec;
 import io.tamada.operations.journal.ObservationCodec;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -88,7 +89,7 @@ public final class JournalJson {
 
     /// Differs from a line of the journal file only in the format of the time.
     private static Map<String, @Nullable Object> entry(JournalEntry entry) {
-        Map<String, @Nullable Object> result = CODEC.entry(entry);
+        Map<String, @Nullable Object> result = EntryCodec.write(entry);
         result.put("at", Timestamps.iso(entry.at()));
         return result;
     }

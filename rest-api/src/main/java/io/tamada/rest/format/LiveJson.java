@@ -1,19 +1,17 @@
 package io.tamada.rest.format;
 
-import io.tamada.dcs.internal.Timestamps;
+import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.Lsn;
 import io.tamada.operations.health.RestartOrder;
+import io.tamada.operations.protocol.JsonBinding.Inline;
+import io.tamada.operations.protocol.LiveDocument;
 import io.tamada.rest.internal.ProductVersion;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the `/live` document for live displays: the remaining lease time, the running task and
@@ -22,80 +20,64 @@ public final class LiveJson {
 
     private LiveJson() {}
 
-    /// @param pid the agent's process ID
-    public static Map<String, @Nullable Object> of(
-            HaStatus status, Instant wall, long now, long pid) {
-        Map<String, @Nullable Object> doc = new LinkedHashMap<>();
-        doc.put("at", Timestamps.iso(wall));
-        doc.put("scope", status.scope());
-        doc.put("name", status.member().name().value());
-        doc.put("state", StatusFacts.state(status));
-        doc.put("role", StatusFacts.role(status).text());
-        Lsn position = StatusFacts.position(status);
-        doc.put("lsn", position.isZero() ? null : position.toString());
-        doc.put("leader", leader(status.view()));
-        doc.put("paused", status.settings().paused());
-        doc.put("lease", lease(status, now));
-        Map<String, @Nullable Object> store = new LinkedHashMap<>();
-        store.put("reachable", status.storeReachable());
-        store.put("age_ms", status.view() == null ? null : millis(now - status.viewAtNanos()));
-        doc.put("store", store);
-        doc.put("task", status.task());
-        doc.put("task_detail", status.taskDetail());
-        doc.put("rule", status.rule());
-        doc.put("decision", status.decision());
-        doc.put("failsafe_active", status.failsafeActive());
-        doc.put("watchdog_failed", status.watchdogFailed());
-        doc.put("alarm", status.alarm());
-        doc.putAll(Alarm.documents(status.alarms()));
-        doc.put("configuration_problems", List.copyOf(status.settings().problems()));
-        doc.put("restart_order", restartOrder(status.view()));
-        doc.put("version", ProductVersion.OWN);
-        doc.put("pid", pid);
-        return doc;
-    }
-
-    /// Returns which dynamic configuration the member has, and whether it is applied. The
-    /// configuration is identified by the revision of its key, because a hash of the content would
-    /// help to guess the secrets in it.
-    public static Map<String, Object> config(HaStatus status, boolean applied) {
+    /// Returns the document for the present state of a member.
+    public static LiveDocument of(HaNode node) {
+        HaStatus status = node.status();
         ClusterView view = status.view();
-        Map<String, Object> config = new LinkedHashMap<>();
-        config.put(
-                "revision",
-                view == null || view.config() == null ? "" : view.config().revision().value());
-        config.put("applied", applied);
-        config.put("pending_restart_reason", StatusJson.reasons(status.pendingRestart()));
-        return config;
+        long now = node.time().nanos();
+        Lsn position = StatusFacts.position(status);
+        return new LiveDocument(
+                node.time().wall(),
+                status.scope(),
+                status.member().name().value(),
+                StatusFacts.state(status),
+                StatusFacts.role(status).text(),
+                position.isZero() ? null : position.toString(),
+                view == null ? null : Objects.toString(view.leaderName(), null),
+                status.settings().paused(),
+                lease(status, now),
+                new LiveDocument.Store(
+                        status.storeReachable(),
+                        view == null ? null : millis(now - status.viewAtNanos())),
+                status.task(),
+                status.taskDetail(),
+                status.rule(),
+                status.decision(),
+                status.failsafeActive(),
+                status.watchdogFailed(),
+                status.alarm(),
+                new Inline(Alarm.documents(status.alarms())),
+                status.settings().problems(),
+                restartOrder(view),
+                ProductVersion.OWN,
+                ProcessHandle.current().pid(),
+                node.isServerOutdated().orElse(null),
+                new LiveDocument.Config(
+                        view == null || view.config() == null
+                                ? ""
+                                : view.config().revision().value(),
+                        node.hasApplied(status),
+                        status.pendingRestart().reasons()));
     }
 
     /// Returns the remaining lease time, or null if this member does not hold the lease.
-    private static @Nullable Map<String, Object> lease(HaStatus status, long now) {
+    private static LiveDocument.@Nullable Lease lease(HaStatus status, long now) {
         Long expiry = status.leaseExpiryNanos();
         return expiry == null
                 ? null
-                : Map.of(
-                        "remaining_ms", Math.max(0, millis(expiry - now)),
-                        "ttl_ms", status.settings().timings().ttl().toMillis());
+                : new LiveDocument.Lease(
+                        Math.max(0, millis(expiry - now)),
+                        status.settings().timings().ttl().toMillis());
     }
 
     /// Returns null if no member needs a restart.
-    private static @Nullable Map<String, Object> restartOrder(@Nullable ClusterView view) {
+    private static LiveDocument.@Nullable Restarts restartOrder(@Nullable ClusterView view) {
         List<RestartOrder> order = view == null ? List.of() : RestartOrder.pending(view);
         return order.isEmpty()
                 ? null
-                : new TreeMap<>(
-                        Map.of(
-                                "members",
-                                order.stream().map(entry -> entry.member().name().value()).toList(),
-                                "message",
-                                RestartOrder.advice(order)));
-    }
-
-    private static @Nullable String leader(@Nullable ClusterView view) {
-        return view != null && view.leader() instanceof LeaderKey.HeldBy(var name, _, _)
-                ? name.value()
-                : null;
+                : new LiveDocument.Restarts(
+                        order.stream().map(entry -> entry.member().name().value()).toList(),
+                        RestartOrder.advice(order));
     }
 
     private static long millis(long nanos) {

@@ -1,6 +1,5 @@
 package io.tamada.rest.format;
 
-import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.LocalPostgres;
@@ -12,7 +11,10 @@ import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.operations.journal.OwnTerm;
+import io.tamada.operations.protocol.JsonBinding;
+import io.tamada.operations.protocol.JsonBinding.Inline;
 import io.tamada.operations.protocol.MemberObservations;
+import io.tamada.operations.protocol.TamadaSection;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.internal.ProductVersion;
 import java.time.Duration;
@@ -34,14 +36,13 @@ public final class StatusJson {
     /// Returns the document as a tree, with keys in their published order.
     ///
     /// @param absent the members that have left and still have slots
-    /// @param term see [OwnTerm]
     public static Map<String, @Nullable Object> of(
             HaStatus status,
             HostProgram program,
             long now,
             boolean fenced,
             List<String> absent,
-            Map<String, Object> term) {
+            OwnTerm term) {
         Map<String, @Nullable Object> doc = new LinkedHashMap<>();
         doc.put("state", StatusFacts.state(status));
         switch (status.postgres()) {
@@ -79,37 +80,14 @@ public final class StatusJson {
         }
         flag(doc, "watchdog_failed", status.watchdogFailed());
         log(doc, program);
-        Map<String, @Nullable Object> own = tamadaSection(status);
-        flag(
-                own,
-                "unfenced",
+        boolean unfenced =
                 !fenced
                         && status.isLeaderAt(now)
                         && status.postgres() instanceof LocalPostgres.Primary
-                        && !status.settings().paused());
-        flag(own, "makes_candidate_synchronous", status.settings().replication().isSynchronous());
-        flag(own, MemberReport.DCS_FAILS, !status.storeReachable());
-        Long renewed = status.leaderRenewedNanos();
-        if (renewed != null && status.storeReachable()) {
-            own.put(
-                    MemberReport.LEASE_AGE,
-                    Duration.ofNanos(Math.max(0, status.viewAtNanos() - renewed)).toMillis());
-        }
-        if (!term.isEmpty()) {
-            own.put(OwnTerm.FIELD, term);
-        }
-        if (!absent.isEmpty()) {
-            own.put(MemberReport.ABSENT, absent);
-        }
-        MemberObservations observed = program.observations();
-        if (!observed.equals(MemberObservations.NONE)) {
-            MemberObservations.Builder all = observed.toBuilder();
-            if (status.postgres() instanceof LocalPostgres.Primary primary) {
-                all.synchronousCommit = primary.synchronousCommit();
-            }
-            own.put(MemberReport.OBSERVED, all.build().document());
-        }
-        doc.put("tamada", own);
+                        && !status.settings().paused();
+        doc.put(
+                "tamada",
+                JsonBinding.write(tamadaSection(status, program, unfenced, absent, term)));
         return doc;
     }
 
@@ -185,12 +163,13 @@ public final class StatusJson {
     }
 
     /// Returns the Tamada-specific fields, which are kept separate from Patroni's.
-    private static Map<String, @Nullable Object> tamadaSection(HaStatus status) {
-        Map<String, @Nullable Object> result = new LinkedHashMap<>();
-        result.put("version", ProductVersion.OWN);
-        result.put("rule", status.rule());
-        result.put("decision", status.decision());
-        result.putAll(
+    private static TamadaSection tamadaSection(
+            HaStatus status,
+            HostProgram program,
+            boolean unfenced,
+            List<String> absent,
+            OwnTerm term) {
+        MemberExtras extras =
                 MemberExtras.builder()
                         .alarm(status.alarm())
                         .alarms(status.alarms())
@@ -200,33 +179,45 @@ public final class StatusJson {
                                         .map(PromotionObstacle::code)
                                         .toList())
                         .lineage(status.lineage())
-                        .build()
-                        .document());
-        List<String> unproven = unprovenSlots(status.postgres().running());
-        if (!unproven.isEmpty()) {
-            result.put("unproven_slots", unproven);
+                        .build();
+        return new TamadaSection(
+                ProductVersion.OWN,
+                status.rule(),
+                status.decision(),
+                new Inline(extras.document()),
+                unprovenSlots(status.postgres().running()),
+                status.generation(),
+                status.postgres() instanceof LocalPostgres.Standby standby
+                        && standby.isReplayingLocalWal(),
+                UpgradeIdentifiers.of(status.view(), status.systemId()),
+                status.task(),
+                status.task() == null ? null : status.taskDetail(),
+                status.settings().problems(),
+                unfenced,
+                status.settings().replication().isSynchronous(),
+                !status.storeReachable(),
+                leaseAgeMillis(status),
+                term,
+                absent,
+                observed(status, program.observations()));
+    }
+
+    private static @Nullable Long leaseAgeMillis(HaStatus status) {
+        Long renewed = status.leaderRenewedNanos();
+        return renewed == null || !status.storeReachable()
+                ? null
+                : Duration.ofNanos(Math.max(0, status.viewAtNanos() - renewed)).toMillis();
+    }
+
+    /// Adds what the engine knows, unless the host application has observed nothing.
+    private static MemberObservations observed(HaStatus status, MemberObservations ofHost) {
+        if (ofHost.equals(MemberObservations.NONE)
+                || !(status.postgres() instanceof LocalPostgres.Primary primary)) {
+            return ofHost;
         }
-        if (status.generation() != null) {
-            result.put("lease_generation", status.generation());
-        }
-        if (status.postgres() instanceof LocalPostgres.Standby standby
-                && standby.isReplayingLocalWal()) {
-            result.put(MemberReport.REPLAYING, true);
-        }
-        List<String> identifiers = UpgradeIdentifiers.of(status.view(), status.systemId());
-        if (!identifiers.isEmpty()) {
-            result.put("upgrade_system_identifiers", identifiers);
-        }
-        if (status.task() != null) {
-            result.put("task", status.task());
-            if (status.taskDetail() != null) {
-                result.put("task_detail", status.taskDetail());
-            }
-        }
-        if (!status.settings().problems().isEmpty()) {
-            result.put("configuration_problems", List.copyOf(status.settings().problems()));
-        }
-        return result;
+        MemberObservations.Builder all = ofHost.toBuilder();
+        all.synchronousCommit = primary.synchronousCommit();
+        return all.build();
     }
 
     /// Copies of logical slots that may not work yet if this member is promoted.
@@ -240,16 +231,8 @@ public final class StatusJson {
                         .toList();
     }
 
-    static Map<String, Object> reasons(PendingRestart pending) {
-        Map<String, Object> result = new LinkedHashMap<>();
-        pending.reasons()
-                .forEach((setting, change) -> {
-                    Map<String, Object> values = new LinkedHashMap<>();
-                    values.put("old_value", change.oldValue());
-                    values.put("new_value", change.newValue());
-                    result.put(setting, values);
-                });
-        return result;
+    static @Nullable Object reasons(PendingRestart pending) {
+        return JsonBinding.write(pending).get("reasons");
     }
 
     /// A scheduled restart with its conditions, without the server's start time.

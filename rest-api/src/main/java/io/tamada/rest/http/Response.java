@@ -2,6 +2,7 @@ package io.tamada.rest.http;
 
 import io.tamada.dcs.Json;
 import io.tamada.operations.protocol.ErrorCode;
+import io.tamada.operations.protocol.JsonBinding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -85,7 +86,9 @@ public final class Response {
                 .with("Retry-After", "1");
     }
 
-    public static Response json(int status, @Nullable Object tree) {
+    /// @param document a record that [JsonBinding] converts, or a tree
+    public static Response json(int status, @Nullable Object document) {
+        Object tree = document instanceof Record bound ? JsonBinding.write(bound) : document;
         return new Response(
                 status,
                 "application/json",

@@ -32,6 +32,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.model.internal.Sites;
+import io.tamada.operations.journal.OwnTerm;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.Statuses;
 import java.time.Duration;
@@ -442,6 +443,6 @@ class DocumentsTest {
 
     private static Map<String, @Nullable Object> statusDocument(
             HaStatus status, HostProgram program, long now) {
-        return StatusJson.of(status, program, now, true, List.of(), Map.of());
+        return StatusJson.of(status, program, now, true, List.of(), OwnTerm.NONE);
     }
 }

@@ -8,7 +8,7 @@ import io.tamada.client.Reason;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.MemberFacts;
+import io.tamada.client.internal.MemberApi;
 import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.Results;
 import io.tamada.client.internal.RollingPlan;
@@ -104,7 +104,7 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
                 };
         List<TrialResult> trials =
                 asks
-                        ? MemberFacts.concurrently(group.members(), member -> ask(member, after))
+                        ? MemberApi.concurrently(group.members(), member -> ask(member, after))
                         : List.of();
         return new ConfigPlan(
                 group.view(), before, after, review.problems(), review.notes(), trials);

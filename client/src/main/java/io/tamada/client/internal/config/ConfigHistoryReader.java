@@ -5,23 +5,22 @@ import io.tamada.client.ConfigRevision;
 import io.tamada.client.Reason;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.MemberApi;
-import io.tamada.client.internal.MemberFacts;
 import io.tamada.client.internal.Refusal;
 import io.tamada.client.internal.RestReply;
-import io.tamada.dcs.Json;
-import io.tamada.dcs.JsonException;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.internal.ConfigSecrets;
 import io.tamada.operations.protocol.ErrorCode;
+import io.tamada.operations.protocol.HistoryEntry;
+import io.tamada.operations.protocol.JsonBinding;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ public record ConfigHistoryReader(ClusterAccess access) {
     /// Makes every member record the current configuration in its history. Changes in quick
     /// succession would otherwise be recorded as one.
     public void recordCurrent() {
-        var _ = MemberFacts.concurrently(access.dcs().read().members(), this::askHistory);
+        var _ = MemberApi.concurrently(access.dcs().read().members(), this::askHistory);
     }
 
     /// @throws InvalidRequest if no member keeps a history
@@ -106,7 +105,8 @@ public record ConfigHistoryReader(ClusterAccess access) {
                                 "config-previous",
                                 Map.of("config", current.root(), "steps", steps, "masked", true),
                                 MemberApi.SHORT);
-        if (!(json(reply) instanceof Map<?, ?> root)) {
+        ConfigDocument previous = reply.config();
+        if (previous == null) {
             throw new InvalidRequest(
                     reply.statusOrZero() == 404
                             ? Reason.INVALID_REQUEST
@@ -117,7 +117,7 @@ public record ConfigHistoryReader(ClusterAccess access) {
                             : "Could not get the earlier configuration from %s: %s"
                                     .formatted(best.member().name(), reply.details()));
         }
-        ConfigDocument previous = ConfigDocument.of(Map.of("", root)).section("");
+
         if (ClusterSettings.of(previous).isStandbyCluster()
                 != ClusterSettings.of(current).isStandbyCluster()) {
             throw new InvalidRequest(
@@ -132,7 +132,7 @@ public record ConfigHistoryReader(ClusterAccess access) {
     /// most recent previous configuration.
     private MemberConfigHistory bestHistory() {
         List<MemberConfigHistory> asked =
-                MemberFacts.concurrently(access.dcs().read().members(), this::readMemberHistory);
+                MemberApi.concurrently(access.dcs().read().members(), this::readMemberHistory);
         List<MemberConfigHistory> all =
                 asked.stream().filter(one -> !one.revisions().isEmpty()).toList();
         MemberConfigHistory recent =
@@ -164,28 +164,11 @@ public record ConfigHistoryReader(ClusterAccess access) {
 
     private MemberConfigHistory readMemberHistory(MemberStatus member) {
         RestReply reply = askHistory(member);
-        List<?> entries = json(reply) instanceof List<?> list ? list : List.of();
-        return new MemberConfigHistory(
-                member, reply, entries.stream().flatMap(one -> revision(one).stream()).toList());
-    }
-
-    /// Returns nothing for an entry without a valid time.
-    private static Optional<ConfigRevision> revision(@Nullable Object entry) {
-        Map<?, ?> fields = entry instanceof Map<?, ?> map ? map : Map.of();
-        List<?> lines = fields.get("changes") instanceof List<?> list ? list : List.of();
-        List<String> changes = lines.stream().map(String::valueOf).toList();
-        return Timestamps.parse(String.valueOf(fields.get("time")))
-                .map(time -> new ConfigRevision(time, changes));
-    }
-
-    /// Returns null unless the member has responded with success and JSON.
-    private static @Nullable Object json(RestReply reply) {
-        try {
-            return reply instanceof RestReply.Answered(int status, String body, _) && status == 200
-                    ? Json.parse(body)
-                    : null;
-        } catch (JsonException _) {
-            return null;
+        List<ConfigRevision> revisions = new ArrayList<>();
+        for (HistoryEntry entry : JsonBinding.readAll(reply.json(), HistoryEntry.class)) {
+            Timestamps.parse(entry.time())
+                    .ifPresent(time -> revisions.add(new ConfigRevision(time, entry.changes())));
         }
+        return new MemberConfigHistory(member, reply, revisions);
     }
 }

@@ -12,14 +12,11 @@ import io.tamada.client.UpgradeStatus;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.MemberFacts;
+import io.tamada.client.internal.MemberApi;
 import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.Results;
 import io.tamada.client.internal.config.ConfigEdit;
-import io.tamada.dcs.Json;
-import io.tamada.dcs.JsonException;
 import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.upgrade.DataOffer;
@@ -28,6 +25,8 @@ import io.tamada.ha.upgrade.UpgradeCommands;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.ha.upgrade.UpgradeRecord.Phase;
 import io.tamada.io.file.Sizes;
+import io.tamada.operations.protocol.JsonBinding;
+import io.tamada.operations.protocol.UpgradeFacts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -83,7 +82,7 @@ public final class MajorUpgrade {
         if (planning.checkCluster()) {
             List<MemberStatus> members = group.leaderFirst();
             List<Optional<RestReply>> replies =
-                    MemberFacts.concurrently(members, member -> check(member, options));
+                    MemberApi.concurrently(members, member -> check(member, options));
             for (int i = 0; i < members.size(); i++) {
                 planning.addResponse(members.get(i).name(), replies.get(i).orElse(null));
             }
@@ -253,9 +252,11 @@ public final class MajorUpgrade {
         Map<MemberName, DataOffer> offers = new TreeMap<>();
         for (MemberStatus member :
                 record.phase().isTentative() ? List.<MemberStatus>of() : group.members()) {
-            Map<String, @Nullable Object> facts = facts(access, member);
-            if (!facts.isEmpty()) {
-                offers.put(member.name(), DataOffer.parse(ConfigDocument.of(facts)));
+            if (access.api().get(member, "upgrade").json() instanceof Map<?, ?> facts
+                    && !facts.isEmpty()) {
+                offers.put(
+                        member.name(),
+                        JsonBinding.readWithDefaults(facts, UpgradeFacts.NONE).offer());
             }
         }
         return new UpgradeCommands(record, group.view(), group.settings(), offers);
@@ -290,17 +291,10 @@ public final class MajorUpgrade {
                 + (remedy.assumeStopped() ? " --assume-stopped" : "");
     }
 
-    /// Returns the response to `GET /upgrade`; empty if there is none.
-    private static Map<String, @Nullable Object> facts(ClusterAccess access, MemberStatus member) {
-        try {
-            return access.api().get(member, "upgrade")
-                                    instanceof RestReply.Answered(int status, String body, _)
-                            && status == 200
-                    ? Json.parseObject(body)
-                    : Map.of();
-        } catch (JsonException e) {
-            return Map.of();
-        }
+    /// Returns the response to `GET /upgrade`; [UpgradeFacts#NONE] if there is none.
+    private static UpgradeFacts facts(ClusterAccess access, MemberStatus member) {
+        return JsonBinding.readWithDefaults(
+                access.api().get(member, "upgrade").json(), UpgradeFacts.NONE);
     }
 
     /// Finishes the upgrade, after which there is no rollback.
@@ -333,11 +327,9 @@ public final class MajorUpgrade {
     private void requireRoomForClone(GroupView group, @Nullable MemberName name) {
         MemberStatus held = name == null ? null : group.view().member(name);
         MemberStatus leader = group.leader();
-        if (held != null
-                && leader != null
-                && facts(access, leader).get("clone_bytes") instanceof Long needed
-                && facts(access, held).get("free_bytes") instanceof Long free
-                && free < needed) {
+        Long needed = held == null || leader == null ? null : facts(access, leader).cloneBytes();
+        Long free = held == null || needed == null ? null : facts(access, held).freeBytes();
+        if (needed != null && free != null && free < needed) {
             throw new InvalidRequest(
                     Reason.INVALID_STATE,
                     "%s must be cloned, which needs %s beside its old data, but %s are free. Free some space; or stop its agent, run --finish, and move its data away before you start it"
@@ -398,7 +390,8 @@ public final class MajorUpgrade {
         }
         List<Verdict> found = new ArrayList<>();
         for (MemberStatus member : group.members()) {
-            if (facts(access, member).get("bin_dir") instanceof String binDir) {
+            String binDir = facts(access, member).binDir();
+            if (binDir != null) {
                 found.add(
                         Verdict.warning(
                                 member.name().value(),

@@ -5,10 +5,8 @@ import io.tamada.client.UpgradePlan;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.RestReply;
-import io.tamada.dcs.Json;
 import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -121,10 +119,9 @@ final class UpgradePlanner {
             problem(name, "it runs Patroni", "replace it with Tamada first, or " + MANUALLY);
         } else if (reply.statusOrZero() == 404 || reply.statusOrZero() == 501) {
             problem(name, "its agent does not support this command", "upgrade the agent first");
-        } else if (reply instanceof RestReply.Answered(int status, String body, _)
-                && status == 200) {
+        } else if (reply.statusOrZero() == 200) {
             try {
-                MemberCheck check = MemberCheck.parse(ConfigDocument.of(Json.parseObject(body)));
+                MemberCheck check = MemberCheck.parse(reply.json());
                 checks.put(name, check);
                 check.findings()
                         .forEach(each ->

@@ -8,6 +8,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.operations.health.Claim;
 import io.tamada.operations.health.HealthFacts;
+import io.tamada.operations.journal.OwnTerm;
 import io.tamada.rest.format.StatusJson;
 import io.tamada.simulator.invariant.Judgement;
 import io.tamada.simulator.world.AgentProcess;
@@ -35,7 +36,7 @@ final class Verdicts {
                                 host.clock().nanos(),
                                 true,
                                 List.of(),
-                                Map.of());
+                                OwnTerm.NONE);
                 reports.put(host.member(), MemberReport.parse(Json.compact(document)));
             }
         }

@@ -12,8 +12,10 @@ import io.tamada.ha.upgrade.DataOffer;
 import io.tamada.ha.upgrade.UpgradeCodec;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.operations.journal.ObservationCodec;
+import io.tamada.operations.protocol.JsonBinding;
 import io.tamada.operations.protocol.MemberCheck;
 import io.tamada.operations.protocol.MemberObservations;
+import io.tamada.operations.protocol.UpgradeFacts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -64,11 +66,15 @@ class ReleasedDocumentsTest {
     @Test
     void the_reports_of_a_member_survive_a_round_trip() throws IOException {
         ConfigDocument check = document("member_check");
-        assertKeeps(check.root(), MemberCheck.parse(check).document());
+        assertKeeps(check.root(), MemberCheck.parse(check.root()).document());
         ConfigDocument offer = document("data_offer");
-        assertKeeps(offer.root(), DataOffer.parse(offer).document());
+        DataOffer data = JsonBinding.readWithDefaults(offer.root(), UpgradeFacts.NONE).offer();
+        assertKeeps(offer.root(), JsonBinding.write(UpgradeFacts.of(data, null, null, null)));
         ConfigDocument observed = document("observed");
-        assertKeeps(observed.root(), MemberObservations.parse(observed.root()).document());
+        assertKeeps(
+                observed.root(),
+                JsonBinding.write(
+                        JsonBinding.readWithDefaults(observed.root(), MemberObservations.NONE)));
     }
 
     private static void assertKeeps(Object released, Object written) {
