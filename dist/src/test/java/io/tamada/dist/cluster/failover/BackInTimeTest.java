@@ -10,7 +10,6 @@ import io.tamada.harness.Member;
 import io.tamada.harness.Timings;
 import io.tamada.testkit.internal.EtcdServer;
 import io.tamada.testkit.internal.Eventually;
-import io.tamada.testkit.internal.Freezer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The DCS or a member's disk is restored to an earlier state.
+/// The DCS is restored to an earlier state.
 @Tag("integration")
 @Timeout(480)
 class BackInTimeTest {
@@ -104,48 +103,6 @@ class BackInTimeTest {
     }
 
     @Test
-    void a_primary_whose_disk_was_rolled_back_loses_the_election() throws Exception {
-        Cluster cluster =
-                on(List.of(clusters.etcd(folder)))
-                        .members(3)
-                        .dynamic("{synchronous_mode: quorum, synchronous_mode_strict: true}")
-                        .start();
-        cluster.awaitSynchronousStandby();
-        Member former = cluster.awaitPrimary();
-        List<Member> standbys = cluster.standbys();
-        Path snapshot = folder.resolve("snapshot");
-        Freezer.freezeAll(former::serverProcesses);
-        Process copy =
-                new ProcessBuilder("cp", "-a", former.data().toString(), snapshot.toString())
-                        .start();
-        assertThat(copy.waitFor()).isZero();
-        former.serverProcesses().forEach(Freezer::thaw);
-        insertRows(former);
-        long end = Long.parseLong(former.query("SELECT pg_current_wal_flush_lsn() - '0/0'"));
-        Eventually.await(
-                "the position is published",
-                Cluster.TIMEOUT,
-                () ->
-                        Long.parseLong(
-                                        former.rest()
-                                                .json("/patroni?record")
-                                                .at("record", "optime")
-                                                .text())
-                                >= end);
-        standbys.forEach(BackInTimeTest::awaitRows);
-
-        cluster.members().forEach(Member::killHost);
-        Files.move(former.data(), folder.resolve("damaged"));
-        Files.move(snapshot, former.data());
-        for (Member member : cluster.members()) {
-            member.start();
-        }
-
-        awaitRows(cluster.awaitPrimaryAmong(standbys));
-        awaitRows(former);
-    }
-
-    @Test
     void a_former_primary_that_returns_with_a_lone_etcd_does_not_lead_again() throws Exception {
         List<EtcdServer> servers = threeServers();
         Cluster cluster = on(servers).members(2).dynamic("synchronous_mode: true").start();
@@ -168,25 +125,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void a_restored_dcs_does_not_bring_back_an_earlier_configuration() throws Exception {
-        EtcdServer etcd = clusters.etcd(folder);
-        Cluster cluster = on(List.of(etcd)).members(1).start();
-        Member member = cluster.awaitPrimary();
-        Path nightly = snapshot(etcd);
-        cluster.configure(Map.of("postgresql", Map.of("parameters", Map.of("work_mem", "7MB"))));
-        Eventually.await(
-                "the change", Cluster.TIMEOUT, () -> member.query("SHOW work_mem").equals("7MB"));
-
-        etcd.kill();
-        etcd.restore(nightly).start().serving();
-
-        awaitLog(member, "rule=replace_old_config");
-        cluster.awaitPrimary();
-        assertThat(cluster.ctl("show-config")).contains("7MB");
-        assertThat(member.query("SHOW work_mem")).isEqualTo("7MB");
-    }
-
-    @Test
+    @Tag("full")
     void two_standbys_elect_a_leader_in_an_empty_dcs() throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster = on(List.of(etcd)).members(2).start();

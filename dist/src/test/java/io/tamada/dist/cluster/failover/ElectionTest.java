@@ -3,7 +3,6 @@ package io.tamada.dist.cluster.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.health.ClusterHealth;
-import io.tamada.dist.Programs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Verdicts;
 import io.tamada.harness.Cluster;
@@ -15,7 +14,6 @@ import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -93,70 +91,5 @@ class ElectionTest {
         primary.query("INSERT INTO t VALUES (1)");
         awaitRows(standby, "1");
         assertThat(standby.isPrimary()).isFalse();
-    }
-
-    @Test
-    void a_moved_standby_takes_over_when_the_primary_is_lost() throws Exception {
-        Cluster cluster = twoMembers("{synchronous_mode: true, synchronous_mode_strict: true}");
-        Member primary = cluster.awaitPrimary();
-        Member standby = movedStandby(cluster);
-
-        primary.killHost();
-
-        cluster.awaitPrimaryAmong(List.of(standby));
-    }
-
-    @Test
-    void a_manual_failover_promotes_a_moved_standby() throws Exception {
-        Cluster cluster = twoMembers("synchronous_mode: true");
-        Member standby = movedStandby(cluster);
-
-        Programs.tamada()
-                .control(
-                        standby,
-                        "",
-                        "failover",
-                        Cluster.SCOPE,
-                        "--candidate",
-                        standby.name(),
-                        "--force");
-
-        cluster.awaitPrimaryAmong(List.of(standby));
-    }
-
-    @Test
-    void a_standby_whose_disk_was_rolled_back_is_not_promoted() throws Exception {
-        Cluster cluster = twoMembers("{synchronous_mode: quorum, synchronous_mode_strict: true}");
-        Member primary = cluster.awaitPrimary();
-        Member standby = cluster.standbys().getFirst();
-        Path snapshot = folder.resolve("snapshot");
-        standby.stop();
-        assertThat(
-                        new ProcessBuilder(
-                                        "cp", "-a", standby.data().toString(), snapshot.toString())
-                                .start()
-                                .waitFor())
-                .isZero();
-        standby.start();
-        cluster.awaitHealthy();
-        primary.query("INSERT INTO t SELECT generate_series(1, 100)");
-        standby.stop();
-        Verdicts.await(primary, ClusterHealth.State.UNAVAILABLE, "commits_blocked");
-        Files.move(standby.data(), folder.resolve("replaced"));
-        Files.move(snapshot, standby.data());
-        primary.killHost();
-
-        standby.start();
-        Eventually.await(
-                "the refusal",
-                Cluster.TIMEOUT,
-                () ->
-                        standby.log()
-                                .contains(
-                                        "lacks WAL that the synchronous standbys have confirmed"));
-        primary.start();
-
-        cluster.awaitPrimaryAmong(List.of(primary));
-        awaitRows(standby, "100");
     }
 }

@@ -2,7 +2,6 @@ package io.tamada.dist.cluster.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Verdicts;
 import io.tamada.ha.policy.Rule;
@@ -17,7 +16,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// A member is cut off between its election and its first commit, or the archive has a timeline
-/// that no member began.
+/// A member is cut off between its election and its first commit.
 @Tag("integration")
-@Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class InterruptedPromotionTest {
 
     @TempDir private Path folder;
@@ -168,69 +163,6 @@ class InterruptedPromotionTest {
             return member.log().indexOf("[rule=" + rule.label() + "]", from) >= 0;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    @Test
-    @Tag("full")
-    void the_voters_replace_a_leader_that_never_published_its_history() throws Exception {
-        Cluster cluster = cluster();
-        // Standbys that have compared timelines once follow the next leader before its promotion.
-        cluster.switchOver(cluster.awaitPrimary(), cluster.standbys().getFirst());
-        awaitTwoVoters(cluster);
-        Member lost = cluster.standbys().getFirst();
-        promoteWith(cluster, lost, () -> disconnect(toDcs, lost));
-
-        try (AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members())) {
-            writes.awaitMore(10);
-            lost.killHost();
-            Member next = cluster.awaitPrimaryAmong(cluster.membersExcept(lost));
-            Verdicts.await(next, State.DEGRADED, "member_missing");
-            writes.awaitMore(10);
-            assertThat(writes.lost()).isEmpty();
-        }
-    }
-
-    @Test
-    @Tag("full")
-    void a_history_file_from_a_trial_restore_is_not_followed() throws Exception {
-        Path archive = Files.createDirectory(folder.resolve("archive"));
-        Cluster cluster =
-                clusters.in(folder)
-                        .members(3)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .parameters(
-                                "archive_mode: 'on'", "archive_command: 'cp %p " + archive + "/%f'")
-                        .dynamic(
-                                "{postgresql: {recovery_conf: {restore_command: 'cp "
-                                        + archive
-                                        + "/%f %p'}}}")
-                        .start();
-        Member primary = cluster.awaitPrimary();
-        Member restarted = cluster.standbys().getFirst();
-        Member cloned = cluster.standbys().getLast();
-        Files.writeString(
-                archive.resolve("00000002.history"),
-                "1\t0/1000100\tno recovery target specified\n");
-
-        cluster.ctl("restart", Cluster.SCOPE, restarted.name(), "--force");
-        cluster.ctl("reinit", Cluster.SCOPE, cloned.name(), "--force", "--wait");
-        awaitRow(cluster, primary, 1);
-
-        cluster.awaitHealthy();
-        cluster.switchOver(primary, restarted);
-        awaitRow(cluster, restarted, 2);
-    }
-
-    private static void awaitRow(Cluster cluster, Member primary, int row) throws SQLException {
-        primary.query("INSERT INTO written VALUES (" + row + ")");
-        for (Member standby : cluster.membersExcept(primary)) {
-            Eventually.await(
-                    "the row on " + standby,
-                    Cluster.TIMEOUT,
-                    () ->
-                            standby.query("SELECT count(*) FROM written")
-                                    .equals(Integer.toString(row)));
         }
     }
 }

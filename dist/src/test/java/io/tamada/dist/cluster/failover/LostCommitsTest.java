@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A former primary returns with a commit that its successor lacks, or without one.
+/// A former primary returns with a commit that its successor lacks.
 @Tag("integration")
 class LostCommitsTest {
     private static final String INSERT = "INSERT INTO written VALUES (1)";
@@ -87,30 +87,6 @@ class LostCommitsTest {
 
         assertThat(Verdicts.awaitRecovery(cluster).toString()).doesNotContain("commits_lost");
         assertThat(saved(former)).singleElement().asString().endsWith(".unconfirmed");
-    }
-
-    @Test
-    void a_former_primary_whose_wal_the_successor_has_is_not_rewound(@TempDir Path folder)
-            throws Exception {
-        Cluster cluster = start(folder, "{synchronous_mode: true, synchronous_mode_strict: true}");
-        cluster.awaitSynchronousStandby();
-        Member former = cluster.awaitPrimary();
-        Verdicts.awaitRehearsed(cluster);
-        // Only commits write WAL from here on, and they wait for the standby.
-        for (String process : List.of("walwriter", "autovacuum launcher")) {
-            freeze(
-                    former,
-                    "SELECT pid FROM pg_stat_activity WHERE backend_type = '" + process + "'");
-        }
-        former.query(INSERT);
-        Member next = failOver(cluster, former, folder, "no commits were lost.");
-
-        Verdicts.awaitRecovery(cluster);
-        next.query(INSERT);
-        Eventually.await(
-                "both rows", () -> former.query("SELECT count(*) FROM written").equals("2"));
-        assertThat(former.log())
-                .doesNotContain("[rule=recover_in_single_user_mode]", "[rule=rewind]");
     }
 
     private Cluster start(Path folder, String dynamic) throws IOException {

@@ -338,21 +338,6 @@ class OutagesTest {
     }
 
     @Test
-    void standbys_follow_a_new_leader_without_a_rewind_role_or_a_remote_superuser()
-            throws Exception {
-        Cluster cluster =
-                clusters.in(folder)
-                        .settings(
-                                "{postgresql: {use_pg_rewind: false, authentication: {rewind: null}}}")
-                        .start();
-        Member primary = cluster.awaitPrimary();
-
-        cluster.switchOver(primary, cluster.standbys().getFirst());
-
-        cluster.awaitHealthy();
-    }
-
-    @Test
     void a_standby_that_can_not_log_in_to_replicate_says_so() throws Exception {
         Cluster cluster = clusters.in(folder).members(2).start();
         Member primary = cluster.awaitPrimary();

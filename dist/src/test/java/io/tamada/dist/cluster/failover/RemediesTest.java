@@ -42,6 +42,7 @@ class RemediesTest {
     }
 
     @Test
+    @Tag("full")
     void a_standby_that_was_promoted_by_hand_leads_only_if_an_operator_chooses_it()
             throws Exception {
         Cluster cluster = pair().dynamic("synchronous_mode: true").start();

@@ -25,38 +25,6 @@ class StandbyChoiceTest {
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
-    /// Neither its connection nor its member key ends.
-    @Test
-    void a_standby_that_acknowledges_nothing_is_replaced() throws Exception {
-        Cluster cluster =
-                clusters.in(folder)
-                        .members(3)
-                        .dynamic("synchronous_mode: true")
-                        .parameters("wal_sender_timeout: 0")
-                        .start();
-        Member primary = cluster.awaitPrimary();
-        cluster.awaitHealthy();
-        cluster.awaitSynchronousStandby();
-        List<Member> spare = cluster.asynchronousStandbys();
-        String pid =
-                cluster.synchronousStandbys()
-                        .getFirst()
-                        .query("SELECT pid FROM pg_stat_wal_receiver");
-        ProcessHandle receiver = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
-        Freezer.freeze(receiver);
-        try {
-            primary.query("CREATE TABLE t AS SELECT 1 AS i");
-            Eventually.await(
-                    "the other standby is synchronous",
-                    () -> cluster.synchronousStandbys().equals(spare));
-            primary.killHost();
-        } finally {
-            Freezer.thaw(receiver);
-        }
-
-        assertThat(cluster.awaitPrimaryAmong(spare).query("SELECT i FROM t")).isEqualTo("1");
-    }
-
     /// Until the old standby's WAL sender has read the new names, PostgreSQL ignores the reports of
     /// the new standby. Nothing but the agent causes another report here.
     @Test

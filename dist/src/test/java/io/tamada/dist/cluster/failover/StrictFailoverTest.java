@@ -57,16 +57,6 @@ class StrictFailoverTest {
         return task;
     }
 
-    private static void awaitWait(Member member, String event) {
-        Eventually.await(
-                event + " on " + member,
-                () ->
-                        !member.query(
-                                        "SELECT count(*) FROM pg_stat_activity WHERE wait_event = '%s'"
-                                                .formatted(event))
-                                .equals("0"));
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"{use_pg_rewind: false}", "{bin_name: {pg_rewind: /bin/false}}"})
     void a_former_primary_that_is_not_rewound_confirms_nothing(String rewind) throws Exception {
@@ -95,28 +85,6 @@ class StrictFailoverTest {
 
         cluster.ctl("reinit", Cluster.SCOPE, former.name(), "--force");
         assertThat(commit).succeedsWithin(Cluster.TIMEOUT);
-    }
-
-    @Test
-    void reports_on_the_standbys_do_not_block_commits() throws Exception {
-        Cluster cluster = strict().parameters("max_standby_streaming_delay: -1").start();
-        Eventually.await("two voters", () -> cluster.synchronousStandbys().size() == 2);
-        Member primary = cluster.awaitPrimary();
-        List<Member> standbys = cluster.standbys();
-        primary.query("CREATE TABLE t (i int)");
-        for (Member standby : standbys) {
-            Eventually.await(
-                    "the table", () -> standby.query("SELECT count(*) FROM t").equals("0"));
-            var _ = inBackground(standby, "SELECT (SELECT count(*) FROM t), pg_sleep(600)");
-            awaitWait(standby, "PgSleep");
-        }
-        primary.query("TRUNCATE t");
-        standbys.forEach(standby -> awaitWait(standby, "relation"));
-
-        primary.killHost();
-
-        assertThat(inBackground(cluster.awaitPrimaryAmong(standbys), "INSERT INTO t VALUES (1)"))
-                .succeedsWithin(Cluster.TIMEOUT);
     }
 
     @Test

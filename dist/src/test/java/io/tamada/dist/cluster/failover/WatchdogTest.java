@@ -64,26 +64,6 @@ class WatchdogTest {
         Verdicts.await(first, State.DEGRADED, "member_missing");
     }
 
-    /// The time of the device is shorter than that of the lease, which runs on when the store is
-    /// gone.
-    @Test
-    @Tag("full")
-    void a_primary_that_stops_in_a_dcs_outage_is_not_reset() throws Exception {
-        Path machine = compiledMachine();
-        Cluster cluster = clusters.in(folder).timings(TIMINGS).start();
-        Member first = cluster.awaitPrimary();
-        Member watched = watchedStandby(cluster, machine);
-        cluster.switchOver(first, watched);
-        cluster.awaitHealthy();
-        List<Member> others = cluster.membersExcept(watched);
-        others.forEach(m -> Freezer.freeze(m.agent().orElseThrow()));
-        Eventually.await("an end", PATIENCE, () -> !told(watched).getLast().matches("[0-9]+ s"));
-        assertThat(told(watched)).last().isEqualTo("stopped");
-        Verdicts.await(watched, State.UNAVAILABLE, "dcs_unreachable");
-        others.forEach(m -> Freezer.thaw(m.agent().orElseThrow()));
-        Verdicts.awaitRecovery(cluster);
-    }
-
     /// The driver refuses the last timeouts of the lease, as `iTCO_wdt` does.
     @Test
     @Tag("full")

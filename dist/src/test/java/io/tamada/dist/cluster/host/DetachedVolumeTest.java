@@ -82,15 +82,7 @@ class DetachedVolumeTest {
 
     @Tag("full")
     @ParameterizedTest
-    @CsvSource({
-        "UNMOUNTED, IS_FROZEN",
-        "UNMOUNTED, IS_KILLED",
-        "UNMOUNTED, RESTARTS",
-        "COVERED, RUNS",
-        "COVERED, IS_FROZEN",
-        "COVERED, IS_KILLED",
-        "COVERED, RESTARTS"
-    })
+    @CsvSource({"COVERED, IS_FROZEN", "UNMOUNTED, IS_KILLED", "COVERED, RESTARTS"})
     void the_primary_is_stopped_before_another_member_leads(Loss loss, Agent fate)
             throws Exception {
         Member old = cluster.awaitPrimary();

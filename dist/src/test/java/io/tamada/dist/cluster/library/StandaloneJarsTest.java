@@ -14,6 +14,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,24 +32,26 @@ class StandaloneJarsTest {
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
-    @ParameterizedTest
+    private Software withJar() throws IOException {
+        return software("jar", fromReadme("java -X"));
+    }
+
+    private Software withClassPath(String backend) throws IOException {
+        return software("path", fromReadme("java -cp ").replace("dcs-raft", "dcs-" + backend));
+    }
+
+    private Software software(String name, String line) throws IOException {
+        return new Software(
+                command(name, line), command("ctl", "java -jar tamada-ctl-cli-*-standalone.jar"));
+    }
+
+    @Test
     @Tag("full")
-    @ValueSource(strings = {"raft", "etcd", "consul", "zookeeper", "kubernetes"})
-    void a_cluster_fails_over(String backend) throws Exception {
-        copy("agent-cli", "ctl-cli", "dcs-" + backend);
-        Path ctl = command("ctl", "java -jar tamada-ctl-cli-*-standalone.jar");
-        Software withJar = new Software(command("jar", fromReadme("java -X")), ctl);
-        Software withClassPath =
-                new Software(
-                        command(
-                                "path",
-                                fromReadme("java -cp ").replace("dcs-raft", "dcs-" + backend)),
-                        ctl);
-        Cluster cluster =
-                Backends.on(backend, clusters, folder)
-                        .members(backend.equals("raft") ? 3 : 2)
-                        .timings(new Timings(15, 1, 7))
-                        .build();
+    void a_cluster_fails_over() throws Exception {
+        copy("agent-cli", "ctl-cli", "dcs-raft");
+        Software withJar = withJar();
+        Software withClassPath = withClassPath("raft");
+        Cluster cluster = clusters.in(folder).timings(new Timings(15, 1, 7)).build();
         Member first = cluster.members().getFirst();
         first.start(withJar);
         for (Member other : cluster.membersExcept(first)) {
@@ -68,14 +71,29 @@ class StandaloneJarsTest {
         }
     }
 
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {"etcd", "consul", "zookeeper", "kubernetes"})
+    void a_member_leads_with_the_jar_of_each_other_backend(String backend) throws Exception {
+        copy("agent-cli", "ctl-cli", "dcs-" + backend);
+        Cluster cluster = Backends.on(backend, clusters, folder).members(1).build();
+        Member member = cluster.members().getFirst();
+
+        for (Software software : List.of(withJar(), withClassPath(backend))) {
+            member.start(software);
+            cluster.awaitHealthy();
+            assertThat(software.control(member, "", "list").output()).contains("Leader");
+            member.stop();
+        }
+
+        assertThat(member.log()).doesNotContain("without fencing", "NoClassDefFoundError");
+    }
+
     @Test
     void a_missing_backend_is_named() throws Exception {
         copy("agent-cli", "ctl-cli", "dcs-etcd");
         Member member = clusters.in(folder).members(1).build().members().getFirst();
-        Software software =
-                new Software(
-                        command("jar", fromReadme("java -X")),
-                        command("ctl", "java -jar tamada-ctl-cli-*-standalone.jar"));
+        Software software = withJar();
         member.start(software);
         member.awaitAgentExit();
         assertThat(member.log())
@@ -100,10 +118,7 @@ class StandaloneJarsTest {
         Member member = cluster.members().getFirst();
         Files.createSymbolicLink(folder.resolve("node.yml"), member.configuration());
 
-        member.start(
-                new Software(
-                        command("main", "java -cp '*' Main.java"),
-                        command("ctl", "java -jar tamada-ctl-cli-*-standalone.jar")));
+        member.start(software("main", "java -cp '*' Main.java"));
 
         assertThat(cluster.awaitPrimary().query("SELECT pg_is_in_recovery()")).isEqualTo("f");
     }

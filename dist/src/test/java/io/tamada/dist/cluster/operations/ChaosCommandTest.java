@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Cluster;
-import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,16 +17,11 @@ class ChaosCommandTest {
 
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
-    private Cluster cluster;
-
-    /// The command injects its faults through a remote superuser session.
-    @BeforeEach
-    void start() throws IOException {
-        cluster = clusters.in(folder).superuserOverTcp().start();
-    }
 
     @Test
-    void chaos_runs_only_on_test_clusters() throws Exception {
+    void chaos_injects_each_fault_but_only_into_a_test_cluster() throws Exception {
+        // The command injects its faults through a remote superuser session.
+        Cluster cluster = clusters.in(folder).superuserOverTcp().start();
         assertThat(cluster.control("", "chaos", "demo", "--force").err())
                 .contains("not marked as a test cluster");
         cluster.ctl("edit-config", "-s", "chaos=allowed", "--force");
@@ -36,11 +29,8 @@ class ChaosCommandTest {
                 .contains("| kill-postmaster | ")
                 .contains("ok       one primary: ")
                 .contains("ok       recovery: ");
-    }
 
-    @Test
-    void chaos_kills_agents_that_are_restarted_externally() throws Exception {
-        cluster.ctl("edit-config", "-s", "chaos=allowed", "--force");
+        cluster.awaitHealthy();
         cluster.members().forEach(member -> member.supervise(true));
         assertThat(
                         cluster.ctl(

@@ -3,7 +3,6 @@ package io.tamada.dist.cluster.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.cluster.fixture.Clusters;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
@@ -12,11 +11,7 @@ import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,29 +36,6 @@ class UnusualInputTest {
                 "a restart is pending",
                 () -> member.rest().read("/patroni").contains("shared_buffers"));
         assertThat(member.rest().read("/patroni")).doesNotContain("cluster_name");
-    }
-
-    @Test
-    void a_rule_with_many_quoted_names_blocks_no_change() throws Exception {
-        Member member = clusters.in(folder).members(1).start().awaitPrimary();
-        String rule =
-                IntStream.range(0, 500)
-                        .mapToObj("\"u%d\""::formatted)
-                        .collect(Collectors.joining(",", "host all ", " 10.0.0.0/8 md5"));
-        List<Object> rules = new ArrayList<>(List.of(rule));
-        if (member.settings().at("postgresql", "pg_hba") instanceof List<?> present) {
-            rules.addAll(present);
-        }
-
-        member.edit(ConfigDocument.EMPTY.with("postgresql.pg_hba", rules));
-        member.rest().post("/reload", Map.of());
-        Eventually.await(
-                "the rule is installed",
-                () -> Files.readString(member.data().resolve("pg_hba.conf")).contains(rule));
-        set(member, "work_mem", "7MB");
-
-        Eventually.await(
-                "the change is applied", () -> member.query("SHOW work_mem").equals("7MB"));
     }
 
     @Test

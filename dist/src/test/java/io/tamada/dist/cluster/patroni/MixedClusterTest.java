@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Real Patroni and Tamada members share a cluster under synchronous writes. The leader role moves
 /// between them, every member is migrated and migrated back, and `patronictl` and `tamadactl` each
@@ -50,20 +52,15 @@ class MixedClusterTest {
         play(Backends.on("etcd", clusters, folder));
     }
 
-    @Test
+    @ParameterizedTest
     @Tag("full")
-    void patroni_and_tamada_share_a_cluster_on_zookeeper() throws Exception {
-        play(Backends.on("zookeeper", clusters, folder));
-    }
-
-    @Test
-    @Tag("full")
-    void patroni_and_tamada_share_a_cluster_on_kubernetes() throws Exception {
-        play(Backends.on("kubernetes", clusters, folder));
+    @ValueSource(strings = {"zookeeper", "kubernetes", "consul", "etcd2"})
+    void patroni_and_tamada_share_a_cluster_on_the_other_backends(String backend) throws Exception {
+        play(Backends.on(backend, clusters, folder));
     }
 
     /// The scenario, on the DCS of this builder.
-    void play(ClusterBuilder builder) throws Exception {
+    private void play(ClusterBuilder builder) throws Exception {
         cluster =
                 builder.timings(TIMINGS)
                         .dynamic("{synchronous_mode: true, synchronous_node_count: 2}")

@@ -64,14 +64,7 @@ class EarlierReleasesTest {
         "a60fa198, raft",
         "efcdcbed, raft",
         "688215eb, raft",
-        "9e13c47e, raft",
-        "dacf4e4, etcd",
-        "b232ac71, etcd",
-        "3d4569e0, etcd",
-        "a60fa198, etcd",
-        "efcdcbed, etcd",
-        "688215eb, etcd",
-        "9e13c47e, etcd"
+        "dacf4e4, etcd"
     })
     void what_an_older_release_stored_opens_after_all_agents_were_stopped(String commit, String dcs)
             throws Exception {

@@ -119,6 +119,7 @@ class ConsumerSlotsTest {
     }
 
     @Test
+    @Tag("full")
     void a_lost_logical_slot_is_not_created_again_with_an_emptied_dcs() throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster =

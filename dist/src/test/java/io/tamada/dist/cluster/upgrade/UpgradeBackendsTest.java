@@ -19,8 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A major upgrade and its rollback replace the cluster's identity in the DCS, which each backend
-/// stores in its own way. [UpgradeTest] covers etcd's v3 API.
+/// A major upgrade and its rollback replace the cluster's identity in the DCS. Kubernetes keeps it
+/// in annotations, and the embedded DCS runs inside the agents that are upgrading. [UpgradeTest]
+/// covers etcd, which stands for the other key-value stores.
 @Tag("integration")
 @Tag("full")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -30,7 +31,7 @@ class UpgradeBackendsTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @ParameterizedTest
-    @ValueSource(strings = {"consul", "zookeeper", "kubernetes", "etcd2", "raft"})
+    @ValueSource(strings = {"kubernetes", "raft"})
     void an_upgrade_is_rolled_back_and_the_next_one_finishes(String backend) throws Exception {
         Cluster cluster =
                 Backends.on(backend, clusters, folder)

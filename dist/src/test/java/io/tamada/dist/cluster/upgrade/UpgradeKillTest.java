@@ -12,7 +12,6 @@ import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kills a member at every step of a real upgrade, under a writer.
+/// Kills a member at every step of a real upgrade, under a writer. [PowerLossTest] loses the
+/// leader's whole host at the same steps.
 
 @Tag("integration")
 @Tag("full")
@@ -48,32 +48,22 @@ class UpgradeKillTest {
     @Test
     void an_upgrade_survives_a_killed_leader_agent_before_the_new_primary_starts()
             throws Exception {
-        killLeader(STEPS.subList(0, 5), Member::killAgent);
+        killLeadersAgent(STEPS.subList(0, 5));
     }
 
     @Test
     void an_upgrade_survives_a_killed_leader_agent_in_the_later_steps() throws Exception {
-        killLeader(STEPS.subList(5, STEPS.size()), Member::killAgent);
+        killLeadersAgent(STEPS.subList(5, STEPS.size()));
     }
 
-    @Test
-    void an_upgrade_survives_a_killed_leader_host_before_the_new_primary_starts() throws Exception {
-        killLeader(STEPS.subList(0, 5), Member::killHost);
-    }
-
-    @Test
-    void an_upgrade_survives_a_killed_leader_host_in_the_later_steps() throws Exception {
-        killLeader(STEPS.subList(5, STEPS.size()), Member::killHost);
-    }
-
-    private void killLeader(List<String> steps, Consumer<Member> kill) throws Exception {
+    private void killLeadersAgent(List<String> steps) throws Exception {
         for (String step : steps) {
             Member leader = cluster.awaitPrimary();
             upgrades.survive(
                     leader,
                     step,
                     () -> {
-                        kill.accept(leader);
+                        leader.killAgent();
                         leader.start();
                     });
         }

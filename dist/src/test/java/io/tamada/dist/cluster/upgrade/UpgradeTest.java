@@ -462,11 +462,8 @@ class UpgradeTest {
                 .doesNotContain("output_plugin_libraries");
     }
 
-    @Test
-    @Tag("full")
-    void force_alone_does_not_override_a_schema_that_fails_its_trial() throws Exception {
-        UpgradeFixture fixture = start(15, "{}", UpgradeFixture.Layout.PLAIN);
-        fixture.leader.query("CREATE VIEW stale AS SELECT checkpoints_timed FROM pg_stat_bgwriter");
+    private static void assertForceDoesNotOverrideTheSchemasTrial(UpgradeFixture fixture)
+            throws Exception {
         String started = fixture.leader.startTime();
 
         Shell.Result result =
@@ -486,8 +483,9 @@ class UpgradeTest {
                         15,
                         "{postgresql: {parameters: {wal_level: logical, archive_mode: 'on', archive_command: /bin/true}}}",
                         UpgradeFixture.Layout.PLAIN);
-        fixture.leader.query("CREATE EXTENSION adminpack; CREATE TABLE odd (p regproc)");
         fixture.leader.query("CREATE VIEW stale AS SELECT checkpoints_timed FROM pg_stat_bgwriter");
+        assertForceDoesNotOverrideTheSchemasTrial(fixture);
+        fixture.leader.query("CREATE EXTENSION adminpack; CREATE TABLE odd (p regproc)");
         fixture.cluster.configure(
                 Map.of(
                         "slots",
