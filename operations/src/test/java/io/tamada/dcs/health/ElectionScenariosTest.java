@@ -13,6 +13,7 @@ import io.tamada.operations.health.HealthFacts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +25,7 @@ class ElectionScenariosTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
+    @Tag("slow")
     void an_election_has_a_winner_or_a_veto_and_the_outlook_agrees(int survivors) {
         ElectionScenarios.of(survivors, WORLDS).forEach(ElectionScenariosTest::check);
     }

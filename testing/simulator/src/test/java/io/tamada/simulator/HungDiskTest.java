@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -39,6 +40,7 @@ class HungDiskTest implements Variant {
 
     @ParameterizedTest
     @MethodSource("calls")
+    @Tag("slow")
     void another_member_takes_over(int calls) {
         Scenario s =
                 Scenario.of(

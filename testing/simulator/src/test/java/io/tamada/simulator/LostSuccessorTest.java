@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.simulator.fault.Fault;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -15,6 +16,7 @@ class LostSuccessorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 5, 10, 20, 50, 100, 200, 500, 1000})
+    @Tag("slow")
     void what_it_acknowledged_is_not_lost(int millisBeforeSilence) {
         Scenario s = new Scenario(3, Variant.PRODUCTION, Map.of("synchronous_mode", "quorum"));
         String first = s.primary();

@@ -15,35 +15,15 @@ class SimulationTest {
     /// Of one seed, in hours: long enough for a birth and two or three episodes of faults.
     private static final double SHORT = 0.2;
 
-    private static final int SEEDS = Integer.getInteger("simulator.seeds", 40);
-
     private static Verdict run(long seed, double hours) {
         return new Simulation(seed, 0, hours, Variant.PRODUCTION, Story.untold()).run();
     }
 
+    /// `dev/simulate --check` runs these and the following seeds for longer.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void the_first_seeds_violate_no_invariant(long seed) {
         assertThat(run(seed, SHORT).violations()).isEmpty();
-    }
-
-    @Test
-    @Tag("slow")
-    void no_seed_breaks_a_promise() {
-        List<Verdict> failed = new ArrayList<>();
-        double hours = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            Verdict verdict = run(seed, SHORT);
-            hours += verdict.hours();
-            if (verdict.failed()) {
-                failed.add(verdict);
-            }
-        }
-        assertThat(failed)
-                .as(
-                        "%.0f simulated hours; replay with dev/simulate --trace --each %s --seed S",
-                        hours, SHORT)
-                .isEmpty();
     }
 
     /// Seeds outside the range of `dev/simulate --check`, for an hour each.
@@ -75,7 +55,7 @@ class SimulationTest {
         Verdict two = new Simulation(seed, 3, SHORT, Variant.PRODUCTION, Story.kept(second)).run();
         assertThat(second).isEqualTo(first).isNotEmpty();
         assertThat(two.fingerprint()).isEqualTo(one.fingerprint());
-        assertThat(run(seed, SHORT).seed()).isEqualTo(seed);
+        assertThat(one.seed()).isEqualTo(seed);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.tamada.simulator.fault.Fault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An operator changes parameters, and then all hosts lose power. What counts is whether clients
@@ -88,6 +89,7 @@ class WrongSettingsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_fallback_lasts_until_the_setting_is_corrected() {
         assertThat(shown(corrected(Variant.PRODUCTION), "shared_buffers")).containsOnly("1GB");
         assertThat(shown(corrected(Mutants.named("fallback-never-ends")), "shared_buffers"))
