@@ -522,6 +522,11 @@
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
+            <!-- Each module has a JVM of its own, which exits before the optimizing compiler pays off. -->
+            <additionalJOptions>
+              <option>-J-XX:TieredStopAtLevel=1</option>
+              <option>-J-XX:+UseSerialGC</option>
+            </additionalJOptions>
             <!-- Otherwise the plugin starts another Maven in each module that it links to. -->
             <detectOfflineLinks>false</detectOfflineLinks>
             <!-- The exported packages; BomTest compares them with exported-types.txt. -->
@@ -797,10 +802,6 @@
             <configuration>
               <!-- A warning that a later JDK adds must not stop an installation. -->
               <failOnWarnings>false</failOnWarnings>
-              <additionalJOptions>
-                <option>-J-XX:TieredStopAtLevel=1</option>
-                <option>-J-XX:+UseSerialGC</option>
-              </additionalJOptions>
             </configuration>
             <executions>
               <execution>

@@ -36,10 +36,12 @@ part sample-sweep       all   background dev/sweep --every 13 --only '^(three|tw
 part long-sweep         full  background dev/sweep
 part long-simulation    full  background dev/simulate --check
 part mutants            full  background dev/simulate --mutants --check
+# --full leaves these out, because long-simulation and long-sweep run the same seeds and steps among others.
+samples='simulation sweep sample-sweep'
 
 part unit               quick main       tests '!slow & !integration & !smoke & !full' . -Dtests.forks=1
 part smoke              quick beside     tests 'smoke & !full' "$(tagged smoke)" -Dtests.forks=1
-part slow-unit          all   main       tests 'slow & !integration & !smoke & !full' .
+part slow-unit          all   main       tests 'slow & !integration & !smoke & !full' "$(tagged slow)"
 part host-faults        all   beside     tests 'integration & !smoke & !full' /dist/cluster/hostfault/
 part servers            all   main       tests 'integration & !smoke & !full' '^(?!dist/)'
 part console            all   beside     tests 'integration & !smoke & !full' /dist/cluster/console/
