@@ -76,7 +76,8 @@
     <!-- Set by the profile `coverage`. -->
     <tests.agent />
     <!-- No optimizing compiler: a test JVM exits before it pays off. -->
-    <tests.jvmArguments>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tests.jvmArguments>
+    <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
+    <tests.jvmArguments>-Xmx512m -XX:+UseSerialGC ${tests.compiler} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tests.jvmArguments>
 
     <animal-sniffer.version>1.30.1</animal-sniffer.version>
     <archunit.version>1.5.1</archunit.version>

@@ -18,6 +18,9 @@
     <module.name>io.tamada.pg</module.name>
     <!-- The tests with servers mostly wait, so three run in parallel. -->
     <tests.forks>3</tests.forks>
+    <!-- SCRAM logins are most of what these tests compute, and only the optimizing compiler uses the CPU's SHA instructions. The
+         high thresholds keep it away from other code. -->
+    <tests.compiler>-XX:Tier4InvocationThreshold=200000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=1000000</tests.compiler>
     <!-- Set to true if there is no C compiler. On Linux the agent then needs a watchdog or `lease_guard: off`. -->
     <lease-guard.skip>false</lease-guard.skip>
   </properties>
