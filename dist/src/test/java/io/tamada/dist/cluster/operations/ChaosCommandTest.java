@@ -4,24 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Cluster;
+import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `tamadactl chaos` against a real cluster.
+/// `tamadactl chaos` against one real cluster, which is not a test cluster at first.
 @Tag("integration")
 @Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ChaosCommandTest {
 
-    @TempDir private Path folder;
-    @RegisterExtension private final Clusters clusters = new Clusters();
+    @TempDir private static Path folder;
+    @RegisterExtension private static final Clusters CLUSTERS = new Clusters();
+    private static Cluster cluster;
+
+    /// The command injects its faults through a remote superuser session.
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = CLUSTERS.in(folder).superuserOverTcp().start();
+    }
 
     @Test
-    void chaos_injects_each_fault_but_only_into_a_test_cluster() throws Exception {
-        // The command injects its faults through a remote superuser session.
-        Cluster cluster = clusters.in(folder).superuserOverTcp().start();
+    @Order(1)
+    void chaos_runs_only_on_test_clusters() throws Exception {
         assertThat(cluster.control("", "chaos", "demo", "--force").err())
                 .contains("not marked as a test cluster");
         cluster.ctl("edit-config", "-s", "chaos=allowed", "--force");
@@ -29,8 +41,13 @@ class ChaosCommandTest {
                 .contains("| kill-postmaster | ")
                 .contains("ok       one primary: ")
                 .contains("ok       recovery: ");
+    }
 
+    @Test
+    @Order(2)
+    void chaos_kills_agents_that_are_restarted_externally() throws Exception {
         cluster.awaitHealthy();
+        cluster.ctl("edit-config", "-s", "chaos=allowed", "--force");
         cluster.members().forEach(member -> member.supervise(true));
         assertThat(
                         cluster.ctl(
