@@ -364,11 +364,15 @@ public record OsProcess(long pid, long startTicks) {
     }
 
     private static List<Long> allPids() {
+        String[] names = PROC.toFile().list();
+        if (names == null) {
+            return ProcessHandle.allProcesses().map(ProcessHandle::pid).toList();
+        }
         List<Long> pids = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(PROC, "[0-9]*")) {
-            entries.forEach(entry -> pids.add(Long.parseLong(entry.getFileName().toString())));
-        } catch (IOException | java.nio.file.DirectoryIteratorException e) {
-            ProcessHandle.allProcesses().forEach(h -> pids.add(h.pid()));
+        for (String name : names) {
+            if (Character.isDigit(name.charAt(0))) {
+                pids.add(Long.parseLong(name));
+            }
         }
         return pids;
     }

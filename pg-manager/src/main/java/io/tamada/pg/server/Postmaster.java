@@ -103,10 +103,23 @@ public final class Postmaster {
         return adopt(namedBy(PostmasterFile.read(root)));
     }
 
+    /// Like [#find], and writes the record of a running server again if it was deleted or changed.
+    private synchronized @Nullable Running findAndRestoreRecord() {
+        Running running = find();
+        ServerRecord record = tracked;
+        if (running != null
+                && record != null
+                && !record.equals(ServerRecord.read(recordFile))
+                && record.server().postmaster().isAlive()) {
+            store(record);
+        }
+        return running;
+    }
+
     /// Like [#find], but also searches the process table. Only this method can prove that no
     /// postmaster is running.
     public synchronized @Nullable Running search() {
-        Running running = find();
+        Running running = findAndRestoreRecord();
         if (running != null) {
             return running;
         }
@@ -144,7 +157,7 @@ public final class Postmaster {
 
     /// Like [#fault], after a new [#find].
     public Optional<Finding> checkedFault() {
-        var _ = find();
+        var _ = findAndRestoreRecord();
         return fault();
     }
 
@@ -288,13 +301,18 @@ public final class Postmaster {
             lastFile = null;
         }
         tracked = next;
+        if (next == null || !next.equals(before)) {
+            store(next);
+        }
+    }
+
+    /// @param record null to delete the file
+    private void store(@Nullable ServerRecord record) {
         try {
-            if (next == null) {
+            if (record == null) {
                 ServerRecord.forget(root);
-            } else if (!next.equals(before)
-                    || (!next.equals(ServerRecord.read(recordFile))
-                            && next.server().postmaster().isAlive())) {
-                next.write(recordFile);
+            } else {
+                record.write(recordFile);
             }
             recordFailed = false;
         } catch (IOException e) {
