@@ -45,8 +45,8 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
 
     private volatile @Nullable Prepared prepared;
 
-    /// The queries for the server version of a connection.
-    private record Prepared(Connection connection, int version, String queries) {}
+    /// A connection on which the statements are prepared, and the version of its server.
+    private record Prepared(Connection connection, int version) {}
 
     public sealed interface Result {
         record Answered(Facts facts) implements Result {}
@@ -141,11 +141,12 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
         if (known == null || !known.connection().equals(open)) {
             int version =
                     Integer.parseInt(String.valueOf(Sql.one(open, "SHOW server_version_num")));
-            known = new Prepared(open, version, queries(version));
+            Sql.execute(open, preparation(version));
+            known = new Prepared(open, version);
             prepared = known;
         }
         try (Statement statement = open.createStatement()) {
-            statement.execute(known.queries());
+            statement.execute("EXECUTE tamada_state; EXECUTE tamada_senders; EXECUTE tamada_slots");
             List<WalSender> senders = new ArrayList<>();
             Map<String, SlotFacts> slots = new HashMap<>();
             Set<String> withOption = new HashSet<>();
@@ -283,8 +284,13 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
         return lsn == null ? Lsn.ZERO : lsn;
     }
 
-    static String queries(int version) {
-        return XlogNames.translate(version, facts(version) + ";" + SENDERS + ";" + slots(version));
+    /// Prepares the statements, because the server takes longer to plan them than to run them. An
+    /// earlier attempt may have prepared some.
+    private static String preparation(int version) {
+        return XlogNames.translate(
+                version,
+                "DEALLOCATE ALL; PREPARE tamada_state AS %s; PREPARE tamada_senders AS %s; PREPARE tamada_slots AS %s"
+                        .formatted(facts(version), SENDERS, slots(version)));
     }
 
     private static String facts(int version) {
