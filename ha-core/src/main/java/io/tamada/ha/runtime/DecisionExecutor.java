@@ -30,6 +30,7 @@ import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PeerClient.FailsafePing;
+import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.upgrade.UpgradeStep;
@@ -107,7 +108,10 @@ final class DecisionExecutor {
                                             .checkSlotCopy(leader, slots, peerDeadline(seen)));
             case Decision.Coordinate(_, CoordinationStep step) -> outcome = coordinate(step, seen);
             case Decision.Operate(_, var order) -> {
-                observer.postgresChanged();
+                // A checkpoint runs in the background, and its end wakes the loop.
+                if (!(order instanceof PostgresOrder.StartCheckpoint)) {
+                    observer.postgresChanged();
+                }
                 outcome = new Outcome.OfOrder(context.postgres().apply(order, dcsDeadline(seen)));
             }
             case Decision.Begin begin -> begin(begin, seen);

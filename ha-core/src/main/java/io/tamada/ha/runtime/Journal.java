@@ -61,6 +61,7 @@ final class Journal {
             case GUARD,
                     GUARD_OFF_IN_PAUSE,
                     PUBLISH_STATUS,
+                    CHECKPOINT_AFTER_PROMOTE,
                     SYNC_SLOTS,
                     PROVE_LOGICAL_SLOTS,
                     ASK_PEERS,

@@ -58,6 +58,7 @@ final class PromotionCheckpoint {
     }
 
     private void run() throws InterruptedException {
+        LOG.log(System.Logger.Level.INFO, "Starting the checkpoint after the promotion");
         boolean done = false;
         try {
             ProgressMeter meter =
