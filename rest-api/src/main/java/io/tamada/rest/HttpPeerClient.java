@@ -28,6 +28,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,12 +38,12 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +56,8 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     /// An upper bound; the deadline of a request is usually shorter.
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
-    /// How often idle connections to the peers are used to keep them open. This is shorter than the
-    /// 30 s after which the client and the REST server close them.
+    /// A connection to a peer that has been idle for this long is used, to keep it open. This is
+    /// shorter than the 30 s after which the client and the REST server close them.
     private static final Duration WARM_INTERVAL = Duration.ofSeconds(15);
 
     private static final Duration WAKE_TIMEOUT = Duration.ofSeconds(2);
@@ -65,7 +66,10 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     private static final Set<String> UNIDENTIFIED_PATHS = Set.of("/failsafe", "/liveness");
 
     private final TimeSource time;
-    private final AtomicLong nextWarmingNanos;
+
+    /// When each peer was last sent a request. Entries older than [#WARM_INTERVAL] are removed.
+    private final Map<MemberName, Long> lastRequestNanos = new ConcurrentHashMap<>();
+
     private final HttpLine client;
     private final ExecutorService threads;
     private final MemberLogin login;
@@ -82,7 +86,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     /// @param time the clock that schedules checks for renewed certificates
     HttpPeerClient(PeerSettings settings, TimeSource time) throws IOException {
         this.time = time;
-        nextWarmingNanos = new AtomicLong(time.nanos());
+
         threads = PlatformThreads.pool("peers");
         client = new HttpLine(ClientTls.context(settings, time), CONNECT_TIMEOUT);
         Credentials credentials = settings.credentials();
@@ -192,19 +196,21 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     @Override
     public void keepWarm(Collection<Peer> peers) {
         long now = time.nanos();
-        long due = nextWarmingNanos.get();
-        if (peers.isEmpty()
-                || threads.isShutdown()
-                || now - due < 0
-                || !nextWarmingNanos.compareAndSet(due, now + WARM_INTERVAL.toNanos())) {
+        lastRequestNanos.values().removeIf(last -> now - last >= WARM_INTERVAL.toNanos());
+        List<Peer> unused = new ArrayList<>();
+        for (Peer peer : peers) {
+            if (lastRequestNanos.putIfAbsent(peer.name(), now) == null) {
+                unused.add(peer);
+            }
+        }
+        if (unused.isEmpty() || threads.isShutdown()) {
             return;
         }
-        List<Peer> all = List.copyOf(peers);
         threads.execute(() -> {
             try {
                 var _ =
                         all(
-                                all,
+                                unused,
                                 Deadline.after(time, WARM_INTERVAL),
                                 peer -> builder(peer.apiUrl(), "/liveness").GET(),
                                 _ -> true,
@@ -328,6 +334,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         Map<MemberName, T> result = new LinkedHashMap<>();
         try {
             for (Peer peer : peers) {
+                lastRequestNanos.put(peer.name(), time.nanos());
                 try {
                     // A slow DNS lookup for one peer must not delay the others.
                     CompletableFuture<URI> found = UrlHost.forHttpClient(URI.create(peer.apiUrl()));
