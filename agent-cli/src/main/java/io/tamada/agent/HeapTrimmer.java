@@ -1,18 +1,16 @@
 package io.tamada.agent;
 
 import io.tamada.ha.port.PlatformThreads;
-import java.time.Duration;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 
-/// Runs the garbage collector when the heap has grown, to keep the agent's memory use low. The
-/// launcher's heap limit allows for the largest dynamic configuration, and the serial collector
-/// would fill all of it before it collects.
+/// Runs a full collection when the heap has grown by half, to keep the agent's memory use level.
+/// The launcher's heap limit allows for the largest dynamic configuration, and the serial collector
+/// would fill all of it with garbage first.
+///
+/// The pause of a full collection depends on the live data, which is about 12 MB.
 final class HeapTrimmer {
-
-    /// The heap use that triggers a collection. It is several times the live data of an ordinary
-    /// agent.
-    private static final long ORDINARY_BYTES = 48 << 20;
-
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private HeapTrimmer() {}
 
@@ -21,18 +19,27 @@ final class HeapTrimmer {
     }
 
     private static void run() {
-        long limit = ORDINARY_BYTES;
+        long limit = 12 << 20;
         try {
             while (true) {
-                Thread.sleep(INTERVAL);
+                awaitCollection();
                 if (used() > limit) {
                     System.gc();
-                    limit = Math.max(ORDINARY_BYTES, 2 * used());
+                    limit = used() * 3 / 2;
                 }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Waits for the next collection of the young generation, in which garbage can be promoted.
+    private static void awaitCollection() throws InterruptedException {
+        ReferenceQueue<Object> cleared = new ReferenceQueue<>();
+        Reference<Object> marker = new WeakReference<>(new Object(), cleared);
+        // A marker that was itself promoted is cleared only by a full collection.
+        var _ = cleared.remove(10_000);
+        Reference.reachabilityFence(marker);
     }
 
     private static long used() {
