@@ -2,7 +2,7 @@
 
 . "$tamada_home/libexec/find-java.sh"
 . "$tamada_home/libexec/class-path.sh"
-cache='' backend='' class_path="$tamada_home/lib/*" own_options=''
+cache='' backend='' class_path="$tamada_home/lib/*" own_options='' boot_path=''
 # The file to which the JVM writes a class cache when it exits. With a step, `record` or `create`, two runs share that work. Both
 # are passed in the environment when a launcher calls itself.
 tamada_cache_output=${tamada_cache_output:-} tamada_cache_step=${tamada_cache_step:-}
@@ -80,7 +80,7 @@ launch() {
         -Xlog:disable -Xlog:all=warning,trimnative=off:stderr ${cache:+"-XX:AOTCache=$cache"} ${output:+"-XX:AOTCacheOutput=$output"} \
         ${tamada_cache_step:+"-XX:AOTMode=$tamada_cache_step" "-XX:AOTConfiguration=$tamada_cache_output.recorded"} \
         "-Dtamada.home=$tamada_home" "-Dtamada.name=${0##*/}" ${given_locale+"-Dtamada.lc_all=$given_locale"} ${compat:+-Dtamada.compat=true} ${own_limit:+-Dtamada.own_arena_limit=true} \
-        $own_options ${TAMADA_JAVA_OPTS:-} -cp "$class_path" "$main" "$@"
+        ${boot_path:+"-Xbootclasspath/a:$boot_path"} $own_options ${TAMADA_JAVA_OPTS:-} -cp "$class_path" "$main" "$@"
 }
 
 # launch_tool ARGUMENT...: launches tamadactl, which mostly ends before a collection or a compilation would pay off. A cache of
@@ -88,6 +88,8 @@ launch() {
 launch_tool() {
     own_options='-Xms32m -Xmn24m -XX:CompileThresholdScaling=10 -Djdk.reflect.useNativeAccessorOnly=true'
     [ -z "$cache" ] || own_options="$own_options -Xlog:aot=off,cds=off:stderr"
+    # A class cache cannot hold picocli, whose classes are built for Java 5. They load faster from the boot class path.
+    for jar in "$tamada_home"/lib/picocli-*.jar; do boot_path=$jar; done
     # `query` holds a whole result, so it gets the JVM's own limit: a quarter of the memory of the host or the container.
     case " $* " in *" query "*) heap= ;; *) heap=256m ;; esac
     launch io.tamada.ctl.CtlMain "$heap" "$@"
