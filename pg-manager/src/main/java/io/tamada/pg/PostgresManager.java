@@ -356,7 +356,7 @@ public final class PostgresManager implements PostgresControl {
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     public void useLastArchivedWal(Supplier<Optional<String>> segment) {
-        parts.probes.checks().useLastArchivedWal(segment);
+        parts.probes.useLastArchivedWal(segment);
     }
 
     /// Whether the data has never been managed by Patroni or Tamada. Both leave a base

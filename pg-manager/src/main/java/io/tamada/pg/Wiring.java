@@ -262,7 +262,7 @@ final class Wiring {
         archive.close();
 
         dataProbe.close();
-        probes.checks().close();
+        probes.close();
         changes.close();
         server.close();
         session.close();

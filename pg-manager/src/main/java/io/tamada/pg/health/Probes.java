@@ -29,6 +29,7 @@ import io.tamada.pg.timeline.TargetTimeline;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -190,8 +191,13 @@ public final class Probes {
         return stateReader.history(seen);
     }
 
-    public ServerChecks checks() {
-        return checks;
+    /// See [ServerChecks#useLastArchivedWal].
+    public void useLastArchivedWal(Supplier<Optional<String>> segment) {
+        checks.useLastArchivedWal(segment);
+    }
+
+    public void close() {
+        checks.close();
     }
 
     public void taskBegins(PostgresTask task) {
