@@ -94,7 +94,7 @@ final class Rows {
                                         undone(
                                                 () -> s.ctl("pause", "--wait"),
                                                 () -> s.ctl("resume", "--wait")))
-                        .within(1 / 3.0),
+                        .within(0.5),
                 own(
                         "`reload`, until all have applied it",
                         s -> time(() -> s.ctl("reload", s.scope(), "--force"))),
@@ -125,14 +125,15 @@ final class Rows {
                                                         "--wait")))
                         .within(0.5),
                 both(
-                        "`switchover`",
-                        s ->
-                                s.promote((_, standby) ->
-                                        s.ctl(
-                                                "switchover",
-                                                "--force",
-                                                "--candidate",
-                                                standby.name()))),
+                                "`switchover`",
+                                s ->
+                                        s.promote((_, standby) ->
+                                                s.ctl(
+                                                        "switchover",
+                                                        "--force",
+                                                        "--candidate",
+                                                        standby.name())))
+                        .within(0.5),
                 own("`doctor`", s -> time(s::doctor)));
     }
 

@@ -165,6 +165,9 @@ final class BusyTrial implements AutoCloseable {
                 TIMEOUT,
                 () -> writers.stream().anyMatch(writer -> writer.wroteSince(stopped)));
         contender.measured(measure, Trial.longestGap(writers, from) / 1e9);
+        if (measure == Measure.BUSY_BACKEND_KILLED) {
+            awaitStreaming(Measure.BUSY_BACKEND_SETTLED, from);
+        }
         return primary;
     }
 
@@ -187,11 +190,15 @@ final class BusyTrial implements AutoCloseable {
                 ";");
         long from = System.nanoTime();
         lost.start();
+        awaitStreaming(Measure.BUSY_REJOINED, from);
+    }
+
+    private void awaitStreaming(Measure measure, long from) {
         screen.await(
                 "all standbys stream",
                 TIMEOUT,
                 () -> cluster.streaming() == 2 && cluster.isHealthy());
-        contender.measured(Measure.BUSY_REJOINED, (System.nanoTime() - from) / 1e9);
+        contender.measured(measure, (System.nanoTime() - from) / 1e9);
     }
 
     private void awaitWhole() throws InterruptedException {

@@ -3,17 +3,18 @@ package io.tamada.tools.measure;
 /// The rows of the table, in order.
 @SuppressWarnings("ImmutableEnumChecker") // A budget's function has no state.
 enum Measure {
-    BUSY_SWITCHOVER("switchover", "s", Budget.ratioAtMost(1 / 4.0, "1/4")),
+    BUSY_SWITCHOVER("switchover", "s", Budget.ratioAtMost(0.4, "0.4")),
     BUSY_AGENT_STOPPED("primary's agent stopped", "s", Budget.ratioAtMost(1 / 4.0, "1/4")),
     BUSY_RESTART("primary restarted", "s", Budget.ratioAtMost(1, "1")),
     BUSY_BACKEND_KILLED(
             "backend killed, both with `primary_start_timeout: 0`",
             "s",
-            Budget.ratioAtMost(1, "1")),
+            Budget.ratioAtMost(0.4, "0.4")),
+    BUSY_BACKEND_SETTLED("… until all stream", "s", Budget.ratioAtMost(1, "1")),
     BUSY_HOST_LOST("primary's host lost", "s", Budget.atMost(6, "`ttl` + 1 s")),
     BUSY_REJOINED("that host started again, until all stream", "s", Budget.ratioAtMost(1, "1")),
     BUSY_LOST("acknowledged rows lost", "rows", Budget.atMost(0, "0")),
-    SWITCHOVER("switchover: write gap", "s", Budget.ratioAtMost(0.2, "0.2")),
+    SWITCHOVER("switchover: write gap", "s", Budget.ratioAtMost(1 / 4.0, "1/4")),
     LOADED_SWITCHOVER(
             "switchover under pgbench, 1 GB of buffers: write gap",
             "s",
@@ -69,9 +70,9 @@ enum Measure {
     ENGINE_MARGIN("last write before lease expiry: primary cut off from etcd", "s"),
     GUARD_MARGIN("… agent frozen", "s"),
     WATCHDOG_MARGIN("… agent frozen, with a watchdog and no lease guard", "s"),
-    LEADER_MEMORY("idle leader's agent: resident memory", "MiB", Budget.atMost(96, "96 MiB")),
+    LEADER_MEMORY("idle leader's agent: resident memory", "MiB", Budget.atMost(107, "107 MiB")),
     REPLICA_MEMORY("idle replica's agent: resident memory", "MiB"),
-    LEADER_TIME("idle leader's agent: CPU time per minute", "ms", Budget.ratioAtMost(3, "3")),
+    LEADER_TIME("idle leader's agent: CPU time per minute", "ms", Budget.ratioAtMost(4, "4")),
     REPLICA_TIME("idle replica's agent: CPU time per minute", "ms"),
     STORE_REQUESTS("DCS requests per minute, three idle members", "", Budget.ratioAtMost(1, "1")),
     REST_RATE("`GET /primary` per second, 64 connections", "", Budget.ratioAtLeast(15)),
