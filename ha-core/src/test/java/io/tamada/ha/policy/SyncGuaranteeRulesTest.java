@@ -8,6 +8,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.WalSender;
@@ -112,6 +113,20 @@ class SyncGuaranteeRulesTest {
 
         primary.runCycle().never(Rule.SYNC_KEY_VOID);
         primary.later(Duration.ofSeconds(13)).runCycle().passes(Rule.SYNC_KEY_VOID);
+    }
+
+    @Test
+    void a_standby_that_streams_while_it_starts_is_not_synchronous_and_raises_no_alarm() {
+        Given primary =
+                withSlot(true)
+                        .member("b", m -> m.state(PostgresState.STARTING).replicationState(null));
+        primary.runCycle();
+        CycleResult cycle = primary.later(Duration.ofSeconds(13)).runCycle();
+
+        cycle.passes(Rule.SYNC_KEY_VOID);
+        assertThat(LocalProblems.of(primary.observation(), cycle.memory()))
+                .asString()
+                .doesNotContain("application_name");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.policy.Observation;
@@ -104,7 +105,8 @@ public final class ApplicationNameConflicts {
                 seen.store() instanceof StoreAnswer.Seen
                                 && seen.settings().replication().isSynchronous()
                         ? persistentConflicts(seen, memory)
-                        : Set.of();
+                        : new TreeSet<>();
+        names.removeIf(name -> isStartingFromItsSlot(seen, memory, name));
         return names.isEmpty()
                 ? null
                 : AlarmCode.APPLICATION_NAME_IN_USE.finding(
@@ -112,6 +114,19 @@ public final class ApplicationNameConflicts {
                                 + names
                                 + ", or that member does not report that it streams, so it cannot be a synchronous standby",
                         "check that member's alarms; if it has none, find the client in pg_stat_replication and rename it");
+    }
+
+    /// Whether the only sender probably serves the member itself. A standby streams WAL before it
+    /// accepts connections, and its agent cannot see that yet.
+    private static boolean isStartingFromItsSlot(
+            Observation seen, SenderMemory memory, MemberName name) {
+        MemberStatus member = seen.viewOrEmpty().member(name);
+        SlotFacts slot = slot(seen, name);
+        return member != null
+                && member.state().equals(PostgresState.STARTING.text())
+                && !memory.duplicateAt().containsKey(name)
+                && slot != null
+                && slot.active();
     }
 
     private static Set<MemberName> names(ClusterView view) {
@@ -134,9 +149,15 @@ public final class ApplicationNameConflicts {
     }
 
     private static boolean isSlotIdle(Observation seen, MemberName name) {
+        SlotFacts slot = slot(seen, name);
+        return slot != null && !slot.active();
+    }
+
+    private static @Nullable SlotFacts slot(Observation seen, MemberName name) {
         LocalPostgres.Server server = seen.postgres().running();
-        SlotFacts slot = server == null ? null : server.slots().get(SlotNames.of(name));
-        return seen.settings().useSlots() && slot != null && !slot.active();
+        return server == null || !seen.settings().useSlots()
+                ? null
+                : server.slots().get(SlotNames.of(name));
     }
 
     /// Whether the member key says that the member is not streaming. Patroni before 3.0.3 publishes
