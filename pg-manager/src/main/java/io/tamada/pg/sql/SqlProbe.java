@@ -43,6 +43,8 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
               AND wait_event IN ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream', 'RecoveryWalAll'))\
             """;
 
+    private static final String UNDEFINED_PREPARED_STATEMENT = "26000";
+
     private volatile @Nullable Prepared prepared;
 
     /// A connection on which the statements are prepared, and the version of its server.
@@ -136,7 +138,20 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
         }
     }
 
+    /// Another probe on the same session may have failed while it replaced the statements.
     private Facts query(Connection open) throws SQLException {
+        try {
+            return execute(open);
+        } catch (SQLException e) {
+            if (!UNDEFINED_PREPARED_STATEMENT.equals(e.getSQLState())) {
+                throw e;
+            }
+            prepared = null;
+            return execute(open);
+        }
+    }
+
+    private Facts execute(Connection open) throws SQLException {
         Prepared known = prepared;
         if (known == null || !known.connection().equals(open)) {
             int version =
