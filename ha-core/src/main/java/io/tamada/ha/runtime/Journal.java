@@ -79,6 +79,9 @@ final class Journal {
     synchronized void note(Observation seen, Step step, String outcome) {
         Rule rule = step.decision().rule();
         counts.merge(rule.label(), 1L, Long::sum);
+        if (rule == Rule.PROMOTE) {
+            routineOutcomes.remove(Rule.CHECKPOINT_AFTER_PROMOTE);
+        }
         if (isRoutine(rule) && outcome.equals(routineOutcomes.put(rule, outcome))) {
             return;
         }

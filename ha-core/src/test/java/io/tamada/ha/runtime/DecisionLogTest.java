@@ -13,6 +13,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.port.Mailbox;
+import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
@@ -60,6 +61,24 @@ class DecisionLogTest {
                 AlarmsTest.observation(80, store, null),
                 step(LEADS.decision(), LEADS.says(), "b is behind"));
         assertThat(lines).contains("INFO b is behind [rule=leads]");
+    }
+
+    @Test
+    void a_long_checkpoint_after_a_promotion_does_not_fill_the_log() {
+        DecisionLog log =
+                new DecisionLog(new RecordingLogger("", lines), new RecordingLogger("", lines));
+        StoreAnswer store = new StoreAnswer.Seen(ClusterView.EMPTY);
+        Rule rule = Rule.CHECKPOINT_AFTER_PROMOTE;
+        Step checkpoint =
+                step(
+                        new Decision.Operate(rule, new PostgresOrder.StartCheckpoint()),
+                        rule.sentence());
+        for (int second = 0; second < 10; second++) {
+            log.decided(AlarmsTest.observation(second, store, null), checkpoint);
+            log.decided(AlarmsTest.observation(second, store, null), LEADS);
+        }
+
+        assertThat(lines).hasSize(2);
     }
 
     @Test
