@@ -223,7 +223,11 @@ final class PeerRehearsal {
                         List.of(String.valueOf(report.postmasterStart()), cutOff, hour));
         RouteSchedule trial = trials.get(route);
         // While nothing changes, a bare connection is enough to notice a new firewall rule.
-        boolean unchanged = trial != null && trial.hasSucceededIn(circumstances);
+        // PostgreSQL before 12 would log it as an incomplete startup packet.
+        boolean unchanged =
+                trial != null
+                        && trial.hasSucceededIn(circumstances)
+                        && report.serverVersion() >= 120_000;
         attempt(
                 peer,
                 route,
