@@ -52,9 +52,6 @@ class HygieneTest {
                     Map.entry(
                             "node/src/main/java/io/tamada/node/rehearsal/Rehearsals.java",
                             "paces its threads; Trial decides what is due"),
-                    Map.entry(
-                            "agent-cli/src/main/java/io/tamada/agent/HeapTrimmer.java",
-                            "paces a thread that decides nothing by the time"),
                     Map.entry("jdbc/src/main/", "runs on Java 17, without the core and its clocks"),
                     Map.entry("testing/tools/", "programs that watch a cluster from outside"),
                     Map.entry("examples/", "programs of strangers, who have no ports for clocks"));
