@@ -28,13 +28,21 @@ public record Finding(
     }
 
     /// Returns this finding about the given subject.
-
     public Finding about(String other) {
         return new Finding(code, severity, other, message, consequence, remedy);
     }
 
-    /// Returns this finding with the given severity.
+    /// Returns this finding about the given member.
+    public Finding about(MemberName member) {
+        return about(member.value());
+    }
 
+    /// Makes this finding a note, without a remedy, if it will end by itself.
+    public Finding noteIf(boolean temporary) {
+        return temporary ? new Finding(code, Severity.NOTE, subject, message, "") : this;
+    }
+
+    /// Returns this finding with the given severity.
     public Finding as(Severity other) {
         return new Finding(code, other, subject, message, consequence, remedy);
     }
@@ -44,7 +52,6 @@ public record Finding(
     }
 
     /// Returns the message and the remedy as one sentence.
-
     public String text() {
         return text(explained(), remedy);
     }
@@ -58,7 +65,6 @@ public record Finding(
     }
 
     /// Returns this finding as an alarm that began at the given time, which is null if unknown.
-
     public Alarm since(@Nullable Instant time) {
         return new Alarm(code.id(), severity, time, explained(), remedy);
     }

@@ -39,13 +39,8 @@ public record Activity(String title, String message) {
             return null;
         }
         MemberStatus holder = view.leaderMember();
-        MemberReport own = holder == null ? null : facts.report(holder.name());
-        if (holder != null && own != null && own.problem() == null) {
-            boolean lastToStop =
-                    own.state().equals(PostgresState.STOPPING.text())
-                            && !failover.isPossible()
-                            && requested(view) == null;
-            return facts.isStuck(holder) || lastToStop ? null : ofLeader(facts, holder.name(), own);
+        if (holder != null && facts.report(holder.name()).problem() == null) {
+            return facts.isStuck(holder) ? null : ofLeader(facts, holder.name(), failover);
         }
         Collection<MemberReport> reports = facts.reports().values();
         if (holder == null
@@ -70,11 +65,8 @@ public record Activity(String title, String message) {
                         ? "There is no leader. "
                         : "%s has not responded for %d s. "
                                 .formatted(view.leaderName(), age.toSeconds());
-        return new Activity(
-                FAILING_OVER,
-                cause
-                        + succession(facts, failover)
-                        + (failover.shortcomings().isEmpty() ? closingSentence(facts) : ""));
+        String closing = failover.shortcomings().isEmpty() ? closingSentence(facts) : "";
+        return new Activity(FAILING_OVER, cause + succession(facts, failover) + closing);
     }
 
     /// Whether the leader lease is overdue and can still be expected to expire. A DCS may keep a
@@ -102,22 +94,21 @@ public record Activity(String title, String message) {
     /// Returns the activity when the holder of the leader key responds, but is not yet or no longer
     /// running as the leader.
     private static @Nullable Activity ofLeader(
-            HealthFacts facts, MemberName holder, MemberReport report) {
-        ClusterView view = facts.view();
-        Activity requested = requested(view);
-        if (requested != null || !report.isBusy()) {
+            HealthFacts facts, MemberName holder, FailoverOutlook failover) {
+        MemberReport report = facts.report(holder);
+        Activity requested = requested(facts.view());
+        boolean lastToStop =
+                report.state().equals(PostgresState.STOPPING.text()) && !failover.isPossible();
+        if (requested != null || !report.isBusy() || lastToStop) {
             return requested;
         }
-        MemberName former = view.status().author();
-        return former == null || former.equals(holder)
-                ? new Activity(
-                        "restarting",
-                        "PostgreSQL on %s is in state '%s'.%s"
-                                .formatted(holder, report.state(), WAIT))
-                : new Activity(
-                        FAILING_OVER,
-                        "%s is taking over from %s.%s"
-                                .formatted(holder, former, closingSentence(facts)));
+        MemberName former = facts.view().status().author();
+        if (former == null || former.equals(holder)) {
+            String state = "PostgreSQL on %s is in state '%s'.".formatted(holder, report.state());
+            return new Activity("restarting", state + WAIT);
+        }
+        String takeover = "%s is taking over from %s.".formatted(holder, former);
+        return new Activity(FAILING_OVER, takeover + closingSentence(facts));
     }
 
     private static @Nullable Activity requested(ClusterView view) {
@@ -125,8 +116,7 @@ public record Activity(String title, String message) {
             case FailoverRequest.Switchover request when request.scheduledAt() == null ->
                     new Activity(
                             "switching over",
-                            "%s is handing over, as requested.%s"
-                                    .formatted(request.leader(), WAIT));
+                            request.leader() + " is handing over, as requested." + WAIT);
             case FailoverRequest.Failover(MemberName to) ->
                     new Activity(FAILING_OVER, "A failover to %s was requested.".formatted(to));
             case null, default -> null;
@@ -155,25 +145,18 @@ public record Activity(String title, String message) {
 
     /// Says who takes over when the lease expires, and whether that loses commits.
     private static String succession(HealthFacts facts, FailoverOutlook failover) {
-        Duration age = facts.view().isLeaderless() ? null : facts.leaseAge();
-        Duration ttl = facts.settings().timings().ttl();
-        String when =
-                facts.view().isLeaderless()
-                        ? "now"
-                        : age == null
-                                ? "within %d s".formatted(ttl.toSeconds())
-                                : "in about %d s"
-                                        .formatted(Math.max(1, ttl.toSeconds() - age.toSeconds()));
+        Duration age = facts.leaseAge();
+        long ttl = facts.settings().timings().ttl().toSeconds();
+        String atExpiry =
+                age == null
+                        ? "within %d s".formatted(ttl)
+                        : "in about %d s".formatted(Math.max(1, ttl - age.toSeconds()));
+        String when = facts.view().isLeaderless() ? "now" : atExpiry;
+        String loss =
+                failover.mayLoseCommits() ? "may lose the latest commits" : "loses no commits";
+        String but = failover.shortcomings().isEmpty() ? "" : "; but " + failover.shortcomings();
         return "%s takes over %s, and %s%s."
-                .formatted(
-                        String.join(" or ", failover.candidates()),
-                        when,
-                        failover.mayLoseCommits()
-                                ? "may lose the latest commits"
-                                : "loses no commits",
-                        failover.shortcomings().isEmpty()
-                                ? ""
-                                : "; but " + failover.shortcomings());
+                .formatted(String.join(" or ", failover.candidates()), when, loss, but);
     }
 
     /// Describes a leader that does not respond to the caller, but may well serve its clients.

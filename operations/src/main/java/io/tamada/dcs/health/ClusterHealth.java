@@ -81,7 +81,7 @@ public record ClusterHealth(
 
         /// Whether it is planned or will end by itself, so that nobody needs to act.
         public boolean isNote() {
-            return alarm.severity() == Severity.NOTE;
+            return alarm.isNote();
         }
     }
 
@@ -103,7 +103,7 @@ public record ClusterHealth(
     ///
     /// @param voters the servers of the embedded DCS; null for another DCS
     public static ClusterHealth of(HealthFacts facts, StoreServers.@Nullable Listing voters) {
-        FailoverOutlook failover = FailoverOutlook.of(facts, voters);
+        FailoverOutlook failover = new SimulatedElection(facts, voters).outlook();
         Activity activity = Activity.of(facts, failover);
         MemberName serving = facts.servingLeader();
         String leader = serving == null ? null : serving.value();
@@ -134,7 +134,7 @@ public record ClusterHealth(
         List<Reason> found = new ArrayList<>();
         for (MemberStatus member : cluster.facts().members()) {
             cluster.facts().alarms(member).stream()
-                    .filter(alarm -> alarm.severity() != Severity.NOTE)
+                    .filter(alarm -> !alarm.isNote())
                     .forEach(alarm -> found.add(new Reason(member.name().value(), alarm, true)));
         }
         Map<Reason, Finding> checked = new LinkedHashMap<>();
@@ -148,14 +148,9 @@ public record ClusterHealth(
             Reason root = causes.root(reason);
             boolean note = root.isNote() || (reason.isNote() && cluster.activity() != null);
             Severity severity = note ? Severity.NOTE : finding.code().severity();
-            found.add(
-                    root.equals(reason)
-                            ? reason
-                            : reason(
-                                    finding.code()
-                                            .finding(finding.message(), "")
-                                            .about(finding.subject())
-                                            .as(severity)));
+            Finding consequence =
+                    new Finding(finding.code(), severity, finding.subject(), finding.message(), "");
+            found.add(root.equals(reason) ? reason : reason(consequence));
         });
         found.sort(Comparator.comparing((Reason r) -> r.alarm().severity()).reversed());
         return found;
@@ -195,17 +190,15 @@ public record ClusterHealth(
         if (takeover == null || (!gone && takeover.at().isBefore(now.toInstant().minus(RECENT)))) {
             return List.of(outlook);
         }
-        String past =
-                takeover.message(
-                        gone,
-                        at -> {
-                            ZonedDateTime local = at.atZone(now.getZone());
-                            return (local.toLocalDate().equals(now.toLocalDate())
-                                            ? "%2$tT%1$s"
-                                            : "%2$tF %2$tT%1$s")
-                                    .formatted(zone, local);
-                        });
+        String past = takeover.message(gone, at -> clock(at, now) + zone);
         return gone ? List.of(past, outlook) : List.of(outlook, past);
+    }
+
+    /// Returns the time of day, with the date unless that is today's.
+    private static String clock(Instant at, ZonedDateTime now) {
+        ZonedDateTime local = at.atZone(now.getZone());
+        boolean today = local.toLocalDate().equals(now.toLocalDate());
+        return (today ? "%1$tT" : "%1$tF %1$tT").formatted(local);
     }
 
     /// Returns the reasons that follow from no other, each with those that probably follow from it.

@@ -4,6 +4,7 @@ import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
@@ -21,12 +22,12 @@ import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.operations.protocol.TamadaSection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,12 +96,9 @@ public final class MemberReport {
         }
         long location = number(positions.get("location"));
         boolean primary = location > 0 || has(MemberRole.PRIMARY);
-        long position =
-                primary
-                        ? location
-                        : Math.max(
-                                number(positions.get("received_location")),
-                                number(positions.get("replayed_location")));
+        long received = number(positions.get("received_location"));
+        long replayed = number(positions.get("replayed_location"));
+        long position = primary ? location : Math.max(received, replayed);
         long timeline = number(document.get("timeline"));
         return new PeerAnswer.Answered(
                 !primary,
@@ -117,6 +115,11 @@ public final class MemberReport {
     /// Returns the state of PostgreSQL; `unknown` if the server or the member does not respond.
     public String state() {
         return Objects.toString(document.get("state"), "unknown");
+    }
+
+    /// Whether the member reports that its PostgreSQL is running.
+    public boolean isRunning() {
+        return state().equals(PostgresState.RUNNING.text());
     }
 
     /// Whether the member reports this role.
@@ -187,10 +190,8 @@ public final class MemberReport {
 
     /// Returns when PostgreSQL was started; null if it does not respond.
     public @Nullable Instant postmasterStart() {
-        return Timestamps.parse(
-                        Objects.toString(document.get("postmaster_start_time"), "")
-                                .replace(' ', 'T'))
-                .orElse(null);
+        String text = Objects.toString(document.get("postmaster_start_time"), "");
+        return Timestamps.parse(text.replace(' ', 'T')).orElse(null);
     }
 
     /// Returns how long ago this standby last saw the leader renew its lease; null if unknown.
@@ -285,10 +286,9 @@ public final class MemberReport {
         return extras().alarms();
     }
 
-    /// Whether the member has said that it could not take the leader key now.
-    private boolean hasDcsFailure() {
-        return tamada.dcsUnreachable()
-                || alarms().stream().anyMatch(alarm -> alarm.code().equals("dcs_write_refused"));
+    /// Whether the member has an alarm or a note with this code.
+    public boolean has(AlarmCode code) {
+        return alarms().stream().anyMatch(alarm -> alarm.is(code));
     }
 
     public boolean reachesDcs() {
@@ -303,23 +303,25 @@ public final class MemberReport {
 
     public Tags tags() {
         Map<String, Object> result = new LinkedHashMap<>();
-        if (document.get("tags") instanceof Map<?, ?> map) {
-            map.forEach((name, tag) -> {
-                if (tag != null) {
-                    result.put(String.valueOf(name), tag);
-                }
-            });
-        }
+        section("tags")
+                .forEach((name, tag) -> {
+                    if (tag != null) {
+                        result.put(String.valueOf(name), tag);
+                    }
+                });
         return new Tags(result);
     }
 
     private Set<PromotionObstacle> obstacles() {
         List<String> codes = extras().obstacles();
-        return Stream.of(PromotionObstacle.values())
-                .filter(o ->
-                        (o == PromotionObstacle.DCS_UNREACHABLE && hasDcsFailure())
-                                || codes.contains(o.code()))
-                .collect(Collectors.toSet());
+        Set<PromotionObstacle> found = EnumSet.allOf(PromotionObstacle.class);
+        found.removeIf(obstacle -> !codes.contains(obstacle.code()));
+        // Either means that the member could not take the leader key now.
+        if (!reachesDcs()
+                || alarms().stream().anyMatch(a -> a.code().equals("dcs_write_refused"))) {
+            found.add(PromotionObstacle.DCS_UNREACHABLE);
+        }
+        return found;
     }
 
     /// Returns the member's observations, from which the cluster's health is evaluated.
@@ -329,8 +331,7 @@ public final class MemberReport {
 
     /// Returns why the standby holds back its replay on purpose; null if it does not.
     public @Nullable String replayDelay() {
-        if (document.get("xlog") instanceof Map<?, ?> xlog
-                && Boolean.TRUE.equals(xlog.get("paused"))) {
+        if (Boolean.TRUE.equals(section("xlog").get("paused"))) {
             return "its replay is paused";
         }
         String delay = observed().recoveryMinApplyDelay();

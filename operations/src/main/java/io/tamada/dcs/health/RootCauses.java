@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the root cause of a reason for an unhealthy cluster. It uses only alarm codes and member
 /// names.
-final class RootCauses {
+///
+/// @param leader the member that serves as the leader; null if none does
+record RootCauses(List<Reason> reasons, @Nullable String leader) {
     private static final List<AlarmCode> LOST =
             List.of(HealthReasons.MISSING, HealthReasons.UNREACHABLE, HealthReasons.AWAY);
 
@@ -42,15 +44,9 @@ final class RootCauses {
                     HealthReasons.LAGGING,
                     HealthReasons.NOT_PROMOTABLE);
 
-    /// The entries of [#MEMBER_FAULTS] that can have a cause. The other entries are root causes.
+    /// The entries of [#MEMBER_FAULTS] that can have a cause. The earlier entries are root causes.
     private static final List<AlarmCode> SYMPTOMS =
-            List.of(
-                    HealthReasons.DOWN,
-                    AlarmCode.STANDBY_WITHOUT_WAL,
-                    HealthReasons.NOT_REPLICATING,
-                    HealthReasons.OTHER_TIMELINE,
-                    HealthReasons.LAGGING,
-                    HealthReasons.NOT_PROMOTABLE);
+            MEMBER_FAULTS.stream().dropWhile(code -> !code.equals(HealthReasons.DOWN)).toList();
 
     private static final List<AlarmCode> NO_STREAM =
             List.of(AlarmCode.STANDBY_WITHOUT_WAL, HealthReasons.NOT_REPLICATING);
@@ -91,14 +87,6 @@ final class RootCauses {
     private static final List<AlarmCode> COMMIT_SYMPTOMS =
             List.of(AlarmCode.COMMITS_BLOCKED, AlarmCode.COMMITS_WAITING);
 
-    private final List<Reason> reasons;
-    private final @Nullable String leader;
-
-    RootCauses(List<Reason> reasons, @Nullable String leader) {
-        this.reasons = reasons;
-        this.leader = leader;
-    }
-
     /// Returns the reason at the start of the chain, which may be the given one.
     Reason root(Reason reason) {
         // A note, such as a drain, explains what other members observe, but not an alarm that a
@@ -115,20 +103,13 @@ final class RootCauses {
         }
         if (reason.alarm().is(HealthReasons.VOTER_LOST)) {
             // A voter need not be a member, so each lost member explains at most one.
-            List<Reason> voters =
-                    reasons.stream()
-                            .filter(other -> other.alarm().is(HealthReasons.VOTER_LOST))
-                            .toList();
-            List<Reason> lost = reasons.stream().filter(other -> isOneOf(other, LOST)).toList();
-            return voters.size() <= lost.size() ? first(LOST, _ -> true) : Optional.empty();
+            boolean explained = count(List.of(HealthReasons.VOTER_LOST)) <= count(LOST);
+            return explained ? first(LOST, _ -> true) : Optional.empty();
         }
         if (isOneOf(reason, COMMIT_SYMPTOMS) && hasLostAndBrokenStandby()) {
             // Either standby could confirm the commits, so neither is the cause.
-            return first(
-                    Stream.of(DCS_FAULTS, CONNECTION_FAULTS, COMMIT_SYMPTOMS)
-                            .flatMap(List::stream)
-                            .toList(),
-                    _ -> true);
+            var codes = Stream.of(DCS_FAULTS, CONNECTION_FAULTS, COMMIT_SYMPTOMS);
+            return first(codes.flatMap(List::stream).toList(), _ -> true);
         }
         if (isOneOf(reason, CLUSTER_SYMPTOMS)) {
             // A note, such as a drain, can explain a lack of redundancy, but not that writes have
@@ -160,9 +141,7 @@ final class RootCauses {
     private Optional<Reason> causeAtLeader() {
         return leader == null
                 ? first(LOST, _ -> true)
-                : first(
-                        List.of(RehearsedRoutes.ADDRESS_UNUSABLE),
-                        other -> other.about().equals(leader));
+                : first(List.of(RehearsedRoutes.ADDRESS_UNUSABLE), r -> r.about().equals(leader));
     }
 
     /// Returns a reason with the earliest of these codes, and a note only if there is no other.
@@ -171,6 +150,10 @@ final class RootCauses {
                 .flatMap(code -> reasons.stream().filter(reason -> reason.alarm().is(code)))
                 .filter(wanted)
                 .min(Comparator.comparing(Reason::isNote));
+    }
+
+    private long count(List<AlarmCode> codes) {
+        return reasons.stream().filter(reason -> isOneOf(reason, codes)).count();
     }
 
     private static boolean isOneOf(Reason reason, List<AlarmCode> codes) {

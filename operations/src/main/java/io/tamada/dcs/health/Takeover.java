@@ -45,12 +45,9 @@ public record Takeover(
         }
         // The journal records when the promotion began, and the timeline history when it completed.
         TimelineHistory history = facts.view().history();
+        var last = history == null || history.isEmpty() ? null : history.last();
         Instant promoted =
-                history == null
-                                || history.isEmpty()
-                                || !leader.value().equals(history.last().newLeader())
-                        ? null
-                        : time(history.last().time());
+                last != null && leader.value().equals(last.newLeader()) ? time(last.time()) : null;
         Instant at = promoted != null && promoted.isAfter(since) ? promoted : since;
         Instant seen = time(term.formerLeaderSeen());
         Duration outage =
@@ -105,11 +102,8 @@ public record Takeover(
     private static boolean endedWithoutLoss(
             HealthFacts facts, List<Lineage.Promotion> promotions, int ago) {
         int index = promotions.size() - 1 - ago;
-        return index >= 0
-                && facts.view()
-                        .status()
-                        .losslessEnds()
-                        .containsKey(promotions.get(index).timeline());
+        var lossless = facts.view().status().losslessEnds();
+        return index >= 0 && lossless.containsKey(promotions.get(index).timeline());
     }
 
     private static @Nullable Instant time(@Nullable Object text) {
@@ -120,15 +114,10 @@ public record Takeover(
     ///
     /// @param missing whether the former leader has not returned
     String message(boolean missing, Function<Instant, String> clock) {
+        String since = formerSeen == null ? "" : " since " + clock.apply(formerSeen);
         String tookOver =
                 missing
-                        ? "%s is missing%s. %s took over"
-                                .formatted(
-                                        former,
-                                        formerSeen == null
-                                                ? ""
-                                                : " since " + clock.apply(formerSeen),
-                                        leader)
+                        ? "%s is missing%s. %s took over".formatted(former, since, leader)
                         : leader + " took over from " + former;
         String stopped =
                 outage == null

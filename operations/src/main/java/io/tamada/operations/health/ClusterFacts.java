@@ -2,15 +2,14 @@ package io.tamada.operations.health;
 
 import io.tamada.dcs.health.Activity;
 import io.tamada.dcs.health.FailoverOutlook;
-import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.dcs.StoreServers;
-import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.internal.Values;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -36,19 +35,6 @@ public record ClusterFacts(
         return leader == null ? activity != null : facts.report(leader).hasStartedWithin(SETTLING);
     }
 
-    boolean isSettling(MemberName member) {
-        MemberReport report = facts.report(member);
-        return isSettling() || report.hasStartedWithin(SETTLING);
-    }
-
-    /// Makes a finding a note, without a remedy, if it will end by itself.
-    static Finding noteIf(boolean temporary, Finding finding) {
-        return temporary
-                ? new Finding(
-                        finding.code(), Severity.NOTE, finding.subject(), finding.message(), "")
-                : finding;
-    }
-
     /// Returns a command for this cluster, ready to be pasted into a shell.
     String command(String name, Object... arguments) {
         return Stream.concat(Stream.of(facts.cluster()), Stream.of(arguments))
@@ -58,7 +44,7 @@ public record ClusterFacts(
 
     /// Returns a finding whose cause the member's journal shows.
     Finding journalFinding(MemberName member, AlarmCode code, String message) {
-        return code.finding(message, command("why", "--member", member)).about(member.value());
+        return code.finding(message, command("why", "--member", member)).about(member);
     }
 
     /// A leader that renews its lease is not replaced automatically, even if nobody can connect to
@@ -68,30 +54,25 @@ public record ClusterFacts(
     /// @return the end of a remedy; empty if a failover is not called for
     String failoverAdvice(MemberName member) {
         MemberStatus leader = facts.view().leaderMember();
-        if (!facts.dcsReachable()
-                || leader == null
-                || !leader.name().equals(member)
-                || facts.isLeaseOverdue()) {
+        if (leader == null || !leader.name().equals(member)) {
             return "";
         }
         List<MemberStatus> standbys =
                 facts.members().stream()
                         .filter(other -> !other.name().equals(member) && !other.tags().noFailover())
-                        .filter(other -> HealthFacts.isRunning(facts.report(other.name())))
+                        .filter(other -> facts.report(other.name()).isRunning())
                         .toList();
-        if (!facts.hasAlarm(leader, AlarmCode.COMMITS_BLOCKED, AlarmCode.COMMITS_WAITING)
-                && !standbys.stream()
-                        .allMatch(m -> facts.hasAlarm(m, AlarmCode.STANDBY_WITHOUT_WAL))) {
+        boolean cutOff =
+                facts.hasAlarm(leader, AlarmCode.COMMITS_BLOCKED, AlarmCode.COMMITS_WAITING)
+                        || standbys.stream()
+                                .allMatch(m -> facts.hasAlarm(m, AlarmCode.STANDBY_WITHOUT_WAL));
+        if (!cutOff || standbys.isEmpty() || !facts.dcsReachable() || facts.isLeaseOverdue()) {
             return "";
         }
-        return standbys.stream()
-                .map(MemberStatus::name)
-                .max(
-                        Comparator.comparing((MemberName name) -> facts.report(name).position())
-                                .thenComparing(name -> facts.view().sync().value().lists(name)))
-                .map(best ->
-                        "; if it stays cut off and keeps the leader key, run: "
-                                + command("failover", "--candidate", best))
-                .orElse("");
+        Comparator<MemberStatus> byProgress =
+                Comparator.comparing((MemberStatus m) -> facts.report(m.name()).position())
+                        .thenComparing(m -> facts.view().sync().value().lists(m.name()));
+        return "; if it stays cut off and keeps the leader key, run: "
+                + command("failover", "--candidate", Collections.max(standbys, byProgress).name());
     }
 }

@@ -1,7 +1,5 @@
 package io.tamada.operations.health;
 
-import static io.tamada.operations.health.ClusterFacts.noteIf;
-
 import io.tamada.dcs.health.FailoverOutlook;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.Finding;
@@ -16,18 +14,16 @@ final class FailoverCheck implements ClusterCheck {
         FailoverOutlook failover = cluster.failover();
         if (failover.awaitsRehearsal()) {
             return List.of(
-                    noteIf(true, HealthReasons.NOT_REHEARSED.finding(failover.obstacle(), "")));
+                    HealthReasons.NOT_REHEARSED.finding(failover.obstacle(), "").noteIf(true));
         }
         if (failover.isPossible()) {
-            long seconds = FailoverTime.of(facts, failover).orElseThrow().toSeconds();
+            String message =
+                    "a failover would stop writes for about %d s, until this member has replayed its WAL"
+                            .formatted(FailoverTime.of(facts, failover).orElseThrow().toSeconds());
+            String remedy =
+                    "find out why its replay is slow; until then, tag it nofailover and nosync if there are enough other standbys";
             return FailoverTime.excessive(facts, failover).stream()
-                    .map(replay ->
-                            HealthReasons.SLOW_FAILOVER
-                                    .finding(
-                                            "a failover would stop writes for about %d s, until this member has replayed its WAL"
-                                                    .formatted(seconds),
-                                            "find out why its replay is slow; until then, tag it nofailover and nosync if there are enough other standbys")
-                                    .about(replay.member().value()))
+                    .map(slow -> HealthReasons.SLOW_FAILOVER.finding(message, remedy).about(slow))
                     .toList();
         }
         // A pause and an unreachable DCS are findings of their own.
@@ -41,15 +37,14 @@ final class FailoverCheck implements ClusterCheck {
                 cluster.voters() instanceof StoreServers.Listing.Seen(var all) && all.size() < 3;
         boolean tagged =
                 facts.members().stream().anyMatch(m -> m.tags().noFailover() || m.tags().noSync());
-        return List.of(
-                noteIf(
-                        cluster.isSettling() && !fewVoters && !tagged,
-                        HealthReasons.NO_FAILOVER.finding(
-                                "no member can take over when the leader fails",
-                                fewVoters
-                                        ? "run at least three voters of the embedded DCS"
-                                        : failover.objections().isEmpty()
-                                                ? "add a replica"
-                                                : "correct this: " + failover.obstacle())));
+        String ofMembers =
+                failover.objections().isEmpty()
+                        ? "add a replica"
+                        : "correct this: " + failover.obstacle();
+        String remedy = fewVoters ? "run at least three voters of the embedded DCS" : ofMembers;
+        Finding found =
+                HealthReasons.NO_FAILOVER.finding(
+                        "no member can take over when the leader fails", remedy);
+        return List.of(found.noteIf(cluster.isSettling() && !fewVoters && !tagged));
     }
 }

@@ -11,8 +11,6 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.PeerAnswer;
-import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.internal.MemberTags;
 import io.tamada.ha.model.internal.SlotNames;
@@ -89,26 +87,12 @@ public record HealthFacts(
                         }
                     });
         }
-        Map<MemberName, MemberReport> reports = new HashMap<>();
-        List<MemberReport> last = ask.apply(members, "health");
-        int leader = members.indexOf(view.leaderMember());
-        boolean unanswered = leader >= 0 && last.get(leader).problem() != null;
-        List<MemberStatus> behind = new ArrayList<>();
-        for (int i = 0; i < members.size(); i++) {
-            MemberName name = members.get(i).name();
-            reports.put(name, last.get(i));
-            if (!view.leader().isHeldBy(name)
-                    && ((unanswered && last.get(i).leaderLeaseAge() != null)
-                            || lag(view, settings, name, last.get(i).answer()) != null)) {
-                behind.add(members.get(i));
-            }
-        }
-        List<MemberReport> fresh = ask.apply(behind, FRESH_STATUS_PATH);
-        for (int i = 0; i < behind.size(); i++) {
-            if (fresh.get(i).problem() == null) {
-                reports.put(behind.get(i).name(), fresh.get(i));
-            }
-        }
+        Map<MemberName, MemberReport> reports = reportsOf(members, "health", ask);
+        HealthFacts last = new HealthFacts(cluster, view, settings, dcsReachable, reports);
+        List<MemberStatus> behind = members.stream().filter(last::needsFreshStatus).toList();
+        Map<MemberName, MemberReport> fresh = reportsOf(behind, FRESH_STATUS_PATH, ask);
+        fresh.values().removeIf(report -> report.problem() != null);
+        reports.putAll(fresh);
         // The DCS is considered unreachable if none of the responding members reaches it, even if
         // this client does.
         List<MemberReport> responding =
@@ -131,23 +115,37 @@ public record HealthFacts(
             BiFunction<List<MemberStatus>, String, List<MemberReport>> ask) {
         List<MemberStatus> members =
                 view.members().values().stream().filter(m -> asked.test(m.name())).toList();
-        Iterator<MemberReport> answers = ask.apply(members, FRESH_STATUS_PATH).iterator();
+        Map<MemberName, MemberReport> reports = reportsOf(members, FRESH_STATUS_PATH, ask);
+        return new HealthFacts(cluster, view, settings, dcsReachable, reports);
+    }
+
+    private static Map<MemberName, MemberReport> reportsOf(
+            List<MemberStatus> members,
+            String path,
+            BiFunction<List<MemberStatus>, String, List<MemberReport>> ask) {
+        Iterator<MemberReport> answers = ask.apply(members, path).iterator();
         Map<MemberName, MemberReport> reports = new HashMap<>();
         members.forEach(member -> reports.put(member.name(), answers.next()));
-        return new HealthFacts(cluster, view, settings, dcsReachable, reports);
+        return reports;
+    }
+
+    private boolean needsFreshStatus(MemberStatus member) {
+        MemberName name = member.name();
+        boolean unanswered = view.leaderMember() != null && leaderReport().problem() != null;
+        return !view.leader().isHeldBy(name)
+                && ((unanswered && report(name).leaderLeaseAge() != null) || lag(name) != null);
     }
 
     /// Returns an objection if a member lags too far behind the leader; otherwise null. All WAL
     /// counts, whether or not it contains commits.
-    static @Nullable Objection lag(
-            ClusterView view, ClusterSettings settings, MemberName name, PeerAnswer answer) {
+    @Nullable Objection lag(MemberName name) {
         return Eligibility.of(view, settings)
                 .againstRunningLeader(
                         view.status().optime(),
                         settings.maximumLagOnFailover(),
                         0,
                         view.status().lineage())
-                .firstObjection(name, answer, Set.of(Objection.Reason.LAG));
+                .firstObjection(name, report(name).answer(), Set.of(Objection.Reason.LAG));
     }
 
     /// Returns the rules of an election, for the members as they report themselves.
@@ -157,6 +155,12 @@ public record HealthFacts(
 
     public MemberReport report(MemberName name) {
         return reports.getOrDefault(name, MemberReport.unreachable("not queried"));
+    }
+
+    /// Returns the report of the member that holds the leader key.
+    MemberReport leaderReport() {
+        MemberName name = view.leaderName();
+        return name == null ? MemberReport.unreachable("there is no leader") : report(name);
     }
 
     public boolean hasUntrustedCertificate(MemberName name) {
@@ -247,14 +251,8 @@ public record HealthFacts(
 
     private static boolean leads(MemberReport report) {
         return (report.has(MemberRole.PRIMARY) || report.has(MemberRole.STANDBY_LEADER))
-                && (isRunning(report)
-                        || report.alarms().stream()
-                                .anyMatch(a ->
-                                        ONLY_THE_AGENT_IS_LOCKED_OUT.stream().anyMatch(a::is)));
-    }
-
-    static boolean isRunning(MemberReport report) {
-        return report.state().equals(PostgresState.RUNNING.text());
+                && (report.isRunning()
+                        || ONLY_THE_AGENT_IS_LOCKED_OUT.stream().anyMatch(report::has));
     }
 
     /// Returns the member that serves as the leader; null if none does. That is the holder of the
@@ -281,11 +279,10 @@ public record HealthFacts(
         Map<String, String> bySlot = new TreeMap<>();
         view.status().retainSlots().forEach(slot -> bySlot.put(slot, slot));
         Stream<MemberName> remembered =
-                reports.values().stream().flatMap(MemberReport::absentMembers);
-        remembered
-                .filter(name -> hasSlot(view, settings, name))
-                .forEach(name -> bySlot.put(SlotNames.of(name), name.value()));
-        MemberTags.drained(settings.document())
+                reports.values().stream()
+                        .flatMap(MemberReport::absentMembers)
+                        .filter(name -> hasSlot(view, settings, name));
+        Stream.concat(remembered, MemberTags.drained(settings.document()).stream())
                 .forEach(name -> bySlot.put(SlotNames.of(name), name.value()));
         view.members().keySet().forEach(name -> bySlot.remove(SlotNames.of(name)));
         return List.copyOf(bySlot.values());

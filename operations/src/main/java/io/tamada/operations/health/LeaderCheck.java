@@ -1,7 +1,5 @@
 package io.tamada.operations.health;
 
-import static io.tamada.operations.health.ClusterFacts.noteIf;
-
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
@@ -19,28 +17,18 @@ final class LeaderCheck implements ClusterCheck {
         List<Finding> found = new ArrayList<>();
         boolean temporary = cluster.activity() != null;
         if (!facts.dcsReachable()) {
-            found.add(
-                    noteIf(
-                            temporary,
-                            AlarmCode.DCS_UNREACHABLE.finding(
-                                    "the DCS is unreachable, so the list of members may be outdated",
-                                    RESTORE_DCS)));
+            String message = "the DCS is unreachable, so the list of members may be outdated";
+            found.add(AlarmCode.DCS_UNREACHABLE.finding(message, RESTORE_DCS).noteIf(temporary));
         }
         MemberName holder = facts.view().leaderName();
+        String why = cluster.command("why");
         if (holder == null && (facts.dcsReachable() || facts.servingLeader() == null)) {
-            found.add(
-                    noteIf(
-                            temporary,
-                            AlarmCode.NO_LEADER.finding(
-                                    "there is no leader", cluster.command("why"))));
+            found.add(AlarmCode.NO_LEADER.finding("there is no leader", why).noteIf(temporary));
         } else if (holder != null && facts.servingLeader() == null && !facts.isLeaderUnknown()) {
             String message =
-                    holder
-                            + " holds the leader key, but does not appear to be running as the leader";
-            found.add(
-                    noteIf(
-                            temporary,
-                            HealthReasons.LEADER_DOWN.finding(message, cluster.command("why"))));
+                    "%s holds the leader key, but does not appear to be running as the leader"
+                            .formatted(holder);
+            found.add(HealthReasons.LEADER_DOWN.finding(message, why).noteIf(temporary));
         }
         if (facts.actingLeaders().size() > 1) {
             found.add(
@@ -50,10 +38,7 @@ final class LeaderCheck implements ClusterCheck {
         }
         for (MemberName name : facts.inFailsafe()) {
             String message = "failsafe mode is active because the DCS is unreachable";
-            found.add(
-                    HealthReasons.FAILSAFE_ACTIVE
-                            .finding(message, RESTORE_DCS)
-                            .about(name.value()));
+            found.add(HealthReasons.FAILSAFE_ACTIVE.finding(message, RESTORE_DCS).about(name));
         }
         if (facts.settings().paused()) {
             found.add(

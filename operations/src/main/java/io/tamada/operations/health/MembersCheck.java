@@ -1,7 +1,5 @@
 package io.tamada.operations.health;
 
-import static io.tamada.operations.health.ClusterFacts.noteIf;
-
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.Alarm;
@@ -49,75 +47,58 @@ final class MembersCheck implements ClusterCheck {
             if (isDrained(facts, name.value()) && !facts.hasUntrustedCertificate(name)) {
                 found.add(drained(cluster, name.value(), report.problem() != null));
             } else if (report.problem() != null) {
-                found.add(unanswered(cluster, member).about(name.value()));
-            } else if (facts.alarms(member).stream()
-                    .anyMatch(a -> a.is(UpgradeRecord.UNFINISHED))) {
-                found.addAll(heldBack(facts, member));
-            } else if (!HealthFacts.isRunning(report)) {
-                found.add(
-                        noteIf(
-                                (report.isBusy() || cluster.isSettling()) && !facts.isStuck(member),
-                                down(cluster, name, report)));
+                found.add(unanswered(cluster, member).about(name));
+            } else if (report.has(UpgradeRecord.UNFINISHED)) {
+                // A major upgrade keeps this standby stopped on purpose. Once the member raises its
+                // note to an alarm, that alarm is reported instead.
+                report.alarms().stream()
+                        .filter(alarm -> alarm.is(UpgradeRecord.UNFINISHED) && alarm.isNote())
+                        .map(note ->
+                                UpgradeRecord.UNFINISHED.finding(note.message(), note.remedy()))
+                        .forEach(note -> found.add(note.about(name).as(Alarm.Severity.NOTE)));
+            } else if (!report.isRunning()) {
+                boolean underWay = report.isBusy() || cluster.isSettling();
+                found.add(down(cluster, name, report).noteIf(underWay && !facts.isStuck(member)));
             }
             report.alarms().stream()
-                    .filter(MembersCheck::isPending)
+                    .filter(alarm -> alarm.isNote() && PENDING.contains(alarm.code()))
                     .map(note -> AlarmCode.note(note.code(), "").finding(note.message(), ""))
-                    .forEach(note -> found.add(note.about(name.value())));
+                    .forEach(note -> found.add(note.about(name)));
         }
         for (String name : facts.missing()) {
-            if (isDrained(facts, name)) {
-                found.add(drained(cluster, name, true));
-                continue;
-            }
             found.add(
-                    noteIf(
-                            cluster.activity() != null,
-                            HealthReasons.MISSING
-                                    .finding(
-                                            "is missing: its member key is no longer in the DCS",
-                                            "start it" + removalAdvice(cluster, name))
-                                    .about(name)));
+                    isDrained(facts, name) ? drained(cluster, name, true) : missing(cluster, name));
         }
         if (cluster.voters() instanceof StoreServers.Listing.Seen(var all)) {
             all.stream()
                     .filter(voter -> !voter.heard())
-                    .forEach(voter -> found.add(noteIf(cluster.isSettling(), lost(facts, voter))));
+                    .forEach(voter -> found.add(lost(facts, voter).noteIf(cluster.isSettling())));
         }
         return found;
-    }
-
-    private static boolean isPending(Alarm alarm) {
-        return alarm.isNote() && PENDING.contains(alarm.code());
     }
 
     /// Whether a member is drained and is not the leader. A drained member can hold the leader key
     /// after a manual failover, and is then checked like any other.
     private static boolean isDrained(HealthFacts facts, String member) {
         return MemberTags.drained(facts.settings().document()).stream()
-                .anyMatch(name ->
-                        name.value().equals(member) && !facts.view().leader().isHeldBy(name));
+                .filter(name -> !facts.view().leader().isHeldBy(name))
+                .anyMatch(name -> name.value().equals(member));
     }
 
     private static Finding drained(ClusterFacts cluster, String member, boolean away) {
-        return (away ? HealthReasons.AWAY : HealthReasons.DRAINED)
-                .finding(
-                        away ? "is drained and not running" : "is drained",
-                        "when the work on its host is done, run "
-                                + cluster.command("undrain", member))
-                .about(member);
+        String remedy =
+                "when the work on its host is done, run " + cluster.command("undrain", member);
+        return away
+                ? HealthReasons.AWAY.finding("is drained and not running", remedy).about(member)
+                : HealthReasons.DRAINED.finding("is drained", remedy).about(member);
     }
 
-    /// Returns the note of the standby that a major upgrade keeps stopped on purpose. Once the
-    /// member raises the note to an alarm, that alarm is reported instead.
-    private static List<Finding> heldBack(HealthFacts facts, MemberStatus member) {
-        return facts.alarms(member).stream()
-                .filter(alarm -> alarm.is(UpgradeRecord.UNFINISHED) && alarm.isNote())
-                .map(note ->
-                        UpgradeRecord.UNFINISHED
-                                .finding(note.message(), note.remedy())
-                                .about(member.name().value())
-                                .as(note.severity()))
-                .toList();
+    private static Finding missing(ClusterFacts cluster, String member) {
+        String message = "is missing: its member key is no longer in the DCS";
+        return HealthReasons.MISSING
+                .finding(message, "start it" + removalAdvice(cluster, member))
+                .about(member)
+                .noteIf(cluster.activity() != null);
     }
 
     private static Finding unanswered(ClusterFacts cluster, MemberStatus member) {
@@ -128,16 +109,17 @@ final class MembersCheck implements ClusterCheck {
                     "not checked, because " + problem,
                     "give the client the CA or the self-signed certificate in ctl.cacert, or correct the member's certificate");
         }
-        return noteIf(
-                cluster.activity() != null && cluster.facts().view().leader().isHeldBy(name),
-                HealthReasons.UNREACHABLE.finding(
-                        "the REST API is unreachable: " + problem,
-                        // An agent publishes this state last when it is shut down.
-                        member.state().equals(PostgresState.STOPPED.text())
-                                ? "it was stopped; start its agent"
-                                        + removalAdvice(cluster, name.value())
-                                : "check that its agent is up, and check restapi.connect_address and its firewall"
-                                        + cluster.failoverAdvice(name)));
+        // An agent publishes this state last when it is shut down.
+        String remedy =
+                member.state().equals(PostgresState.STOPPED.text())
+                        ? "it was stopped; start its agent" + removalAdvice(cluster, name.value())
+                        : "check that its agent is up, and check restapi.connect_address and its firewall"
+                                + cluster.failoverAdvice(name);
+        return HealthReasons.UNREACHABLE
+                .finding("the REST API is unreachable: " + problem, remedy)
+                .noteIf(
+                        cluster.activity() != null
+                                && cluster.facts().view().leader().isHeldBy(name));
     }
 
     private static String removalAdvice(ClusterFacts cluster, String member) {
@@ -165,6 +147,6 @@ final class MembersCheck implements ClusterCheck {
         String remedy =
                 "start it with %s, or end the pause with %s"
                         .formatted(cluster.command("restart", name), cluster.command("resume"));
-        return HealthReasons.DOWN.finding(message, remedy).about(name.value());
+        return HealthReasons.DOWN.finding(message, remedy).about(name);
     }
 }

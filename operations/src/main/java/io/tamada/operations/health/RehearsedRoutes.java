@@ -3,7 +3,6 @@ package io.tamada.operations.health;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.operations.protocol.MemberObservations.Rehearsed;
 import io.tamada.operations.protocol.Rehearsal;
 import io.tamada.operations.protocol.Rehearsal.Route;
@@ -43,14 +42,17 @@ public final class RehearsedRoutes {
             AlarmCode.warning("rewind_login_refused", "A rehearsal has failed");
 
     record Entry(MemberName from, MemberName to, Route route, Rehearsal outcome) {
+        boolean isRefused() {
+            return outcome.result() == Rehearsal.Result.REFUSED;
+        }
+
         AlarmCode code() {
-            if (!route.isLogin()) {
-                return REQUEST_FAILS;
-            }
-            if (outcome.result() != Rehearsal.Result.REFUSED) {
-                return ADDRESS_UNUSABLE;
-            }
-            return route == Route.REWIND ? REWIND_REFUSED : AlarmCode.REPLICATION_LOGIN_REFUSED;
+            return switch (route) {
+                case STATUS, FAILSAFE -> REQUEST_FAILS;
+                case REPLICATION ->
+                        isRefused() ? AlarmCode.REPLICATION_LOGIN_REFUSED : ADDRESS_UNUSABLE;
+                case REWIND -> isRefused() ? REWIND_REFUSED : ADDRESS_UNUSABLE;
+            };
         }
 
         String sentence() {
@@ -72,9 +74,6 @@ public final class RehearsedRoutes {
     /// The successes from before the last reload of their target.
     private final List<Entry> outdated = new ArrayList<>();
 
-    /// The members that report no rehearsals.
-    private final List<MemberName> unobserved = new ArrayList<>();
-
     public RehearsedRoutes(HealthFacts facts) {
         this.facts = facts;
         Set<MemberName> members = facts.view().members().keySet();
@@ -84,8 +83,6 @@ public final class RehearsedRoutes {
                 members.stream()
                         .filter(to -> !to.equals(from) && facts.report(to).problem() == null)
                         .forEach(to -> read(from, to, all.get(to.value())));
-            } else {
-                unobserved.add(from);
             }
         }
     }
@@ -98,8 +95,7 @@ public final class RehearsedRoutes {
         String configuredAt = facts.report(to).observed().configuredAt();
         routes.forEach((route, tried) -> {
             Entry entry = new Entry(from, to, route, tried.outcome());
-            if (entry.outcome().hasFailed()
-                    && (!route.isLogin() || HealthFacts.isRunning(facts.report(to)))) {
+            if (entry.outcome().hasFailed() && (!route.isLogin() || facts.report(to).isRunning())) {
                 failed.add(entry);
             } else if (entry.outcome().result() != Rehearsal.Result.OK) {
                 pending.add(entry);
@@ -117,36 +113,30 @@ public final class RehearsedRoutes {
     /// Whether a member has yet to try a request that it would send to another standby.
     public boolean awaitsRequests(MemberName from) {
         return pending.stream()
-                .anyMatch(e ->
-                        e.from().equals(from)
-                                && !e.route().isLogin()
-                                && !facts.view().leader().isHeldBy(e.to())
-                                && !fails(from, e.to(), Route.STATUS));
+                .filter(e -> e.from().equals(from) && !e.route().isLogin())
+                .map(Entry::to)
+                .anyMatch(to ->
+                        !facts.view().leader().isHeldBy(to) && !fails(from, to, Route.STATUS));
     }
 
     Claim claim() {
-        String id = "failover_rehearsed";
+        Claim.Guarantee guarantee = new Claim.Guarantee("failover_rehearsed");
         if (!failed.isEmpty()) {
-            return new Claim(id, false, failed.getFirst().sentence());
+            return guarantee.fails(failed.getFirst().sentence());
         }
-        if (!unobserved.isEmpty()) {
-            return new Claim(
-                    id,
-                    null,
-                    unobserved.getFirst()
-                            + " does not report checks of its connections to the other members");
+        for (MemberName member : facts.view().members().keySet()) {
+            if (facts.report(member).observed().rehearsals() == null) {
+                return guarantee.unknown(
+                        member + " does not report checks of its connections to the other members");
+            }
         }
         if (!pending.isEmpty() || !outdated.isEmpty()) {
             Entry first = (pending.isEmpty() ? outdated : pending).getFirst();
-            return new Claim(
-                    id,
-                    null,
+            return guarantee.unknown(
                     "%s has no current result for %s with %s"
                             .formatted(first.from(), first.route().code(), first.to()));
         }
-        return new Claim(
-                id,
-                true,
+        return guarantee.holds(
                 "every member has checked that it can reach the others and log in to them");
     }
 
@@ -170,9 +160,7 @@ public final class RehearsedRoutes {
         if (order == 0 && fails(entry.to(), entry.from(), entry.route())) {
             order = entry.from().compareTo(entry.to());
         }
-        return order > 0 || (order == 0 && entry.outcome().result() == Rehearsal.Result.REFUSED)
-                ? entry.from()
-                : entry.to();
+        return order > 0 || (order == 0 && entry.isRefused()) ? entry.from() : entry.to();
     }
 
     private long failuresOf(MemberName member, AlarmCode code) {
@@ -183,22 +171,19 @@ public final class RehearsedRoutes {
     }
 
     private static String remedy(ClusterFacts cluster, Entry entry) {
-        if (entry.code().equals(ADDRESS_UNUSABLE)) {
-            MemberStatus target = Objects.requireNonNull(cluster.facts().view().member(entry.to()));
-            return "check postgresql.connect_address (%s), postgresql.listen and the firewall of %s%s"
-                    .formatted(
-                            Objects.toString(target.connUrl(), "not set")
-                                    .replaceAll("^\\w+://(.*@)?|/.*", ""),
-                            entry.to(),
-                            cluster.failoverAdvice(entry.to()));
+        MemberName to = entry.to();
+        if (!entry.route().isLogin()) {
+            return entry.isRefused()
+                    ? "compare restapi.authentication, restapi.allowlist and the ctl section of both members, then reload the agent"
+                    : "check restapi.connect_address, the TLS settings in restapi and ctl, and the firewalls of both members, then reload the agent";
         }
-        String check =
-                entry.route().isLogin()
-                        ? "correct postgresql.authentication.%s on %s, pg_hba on %s, or the role"
-                                .formatted(entry.route().code(), entry.from(), entry.to())
-                        : entry.outcome().result() == Rehearsal.Result.REFUSED
-                                ? "compare restapi.authentication, restapi.allowlist and the ctl section of both members"
-                                : "check restapi.connect_address, the TLS settings in restapi and ctl, and the firewalls of both members";
-        return check + ", then reload the agent";
+        if (entry.isRefused()) {
+            return "correct postgresql.authentication.%s on %s, pg_hba on %s, or the role, then reload the agent"
+                    .formatted(entry.route().code(), entry.from(), to);
+        }
+        String url = Objects.requireNonNull(cluster.facts().view().member(to)).connUrl();
+        String address = url == null ? "not set" : url.replaceAll("^\\w+://(.*@)?|/.*", "");
+        return "check postgresql.connect_address (%s), postgresql.listen and the firewall of %s%s"
+                .formatted(address, to, cluster.failoverAdvice(to));
     }
 }

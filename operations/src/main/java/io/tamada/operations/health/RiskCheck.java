@@ -10,6 +10,7 @@ import io.tamada.ha.model.MemberStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -25,21 +26,13 @@ final class RiskCheck implements ClusterCheck {
     public List<Finding> run(ClusterFacts cluster) {
         HealthFacts facts = cluster.facts();
         List<Finding> found = new ArrayList<>();
-        List<String> plain = new ArrayList<>();
         for (MemberStatus member : facts.members()) {
-            ofMember(cluster, member).forEach(each -> found.add(each.about(member.name().value())));
-            if (String.valueOf(member.apiUrl()).startsWith("http:")) {
-                plain.add(member.name().value());
-            }
+            ofMember(cluster, member).forEach(each -> found.add(each.about(member.name())));
         }
-        if (!plain.isEmpty()
-                && facts.members().stream()
-                        .anyMatch(m -> String.valueOf(m.apiUrl()).startsWith("https:"))) {
+        String plain = membersWith(facts, "http:");
+        if (!plain.isEmpty() && !membersWith(facts, "https:").isEmpty()) {
             found.add(
-                    risk(
-                            "a change is not finished: the REST API has no TLS on "
-                                    + String.join(", ", plain),
-                            FINISH));
+                    risk("a change is not finished: the REST API has no TLS on " + plain, FINISH));
         }
         MemberName leader = facts.servingLeader();
         if (leader != null
@@ -47,19 +40,25 @@ final class RiskCheck implements ClusterCheck {
                 && Boolean.FALSE.equals(facts.report(leader).observed().archives())
                 && facts.members().stream()
                         .noneMatch(m -> facts.hasAlarm(m, AlarmCode.ARCHIVING_OFF))) {
+            String message =
+                    "there is no WAL archive, so the data cannot be restored to a point in time";
             found.add(
-                    risk(
-                                    "there is no WAL archive, so the data cannot be restored to a point in time",
-                                    "set up backups as docs/backups.md describes")
-                            .as(Severity.NOTE));
+                    risk(message, "set up backups as docs/backups.md describes").as(Severity.NOTE));
         }
-        facts.view()
-                .problems()
-                .forEach(each ->
-                        found.add(risk(each, "correct this key in the DCS").about("store")));
+        for (String problem : facts.view().problems()) {
+            found.add(risk(problem, "correct this key in the DCS").about("store"));
+        }
         found.addAll(differences(facts, "the agents", MemberReport::agent));
         found.addAll(differences(facts, "the PostgreSQL servers", MemberReport::serverRelease));
         return found;
+    }
+
+    /// Returns the names of the members whose REST API has this URL scheme.
+    private static String membersWith(HealthFacts facts, String scheme) {
+        return facts.members().stream()
+                .filter(member -> String.valueOf(member.apiUrl()).startsWith(scheme))
+                .map(member -> member.name().value())
+                .collect(Collectors.joining(", "));
     }
 
     private static List<Finding> ofMember(ClusterFacts cluster, MemberStatus member) {
@@ -69,18 +68,15 @@ final class RiskCheck implements ClusterCheck {
                 .filter(Alarm::isNote)
                 .forEach(note -> found.add(risk(note.message(), "").as(Severity.NOTE)));
         if (report.isUnfenced()) {
-            found.add(
-                    risk(
-                            "the leader runs without fencing, so a killed or frozen agent can cause split-brain",
-                            "run tamada doctor on that member"));
+            String message =
+                    "the leader runs without fencing, so a killed or frozen agent can cause split-brain";
+            found.add(risk(message, "run tamada doctor on that member"));
         }
         String transitional = report.observed().transitionalSettings();
         if (transitional != null) {
-            found.add(
-                    risk(
-                            "a change of passwords or TLS is not finished: the configuration still has "
-                                    + transitional,
-                            FINISH));
+            String message =
+                    "a change of passwords or TLS is not finished: the configuration still has ";
+            found.add(risk(message + transitional, FINISH));
         }
         List<String> readOnly = report.observed().readOnly();
         if (member.isPrimary()
@@ -94,20 +90,14 @@ final class RiskCheck implements ClusterCheck {
                             "unless that is intended, turn it off; see postgresql.parameters, and \\drds in psql"));
         }
         if (member.isRestartPending()) {
-            String settings =
-                    member.pendingRestart().reasons().entrySet().stream()
-                            .map(e ->
-                                    " %s: %s->%s"
-                                            .formatted(
-                                                    e.getKey(),
-                                                    e.getValue().oldValue(),
-                                                    e.getValue().newValue()))
-                            .collect(Collectors.joining(","));
+            StringJoiner message = new StringJoiner(", ", "pending restart: ", "");
+            message.setEmptyValue("pending restart");
+            for (var change : member.pendingRestart().reasons().entrySet()) {
+                var values = change.getValue();
+                message.add(change.getKey() + ": " + values.oldValue() + "->" + values.newValue());
+            }
             // One rolling restart serves all members, and does not restart the primary in place.
-            found.add(
-                    risk(
-                            "pending restart" + (settings.isEmpty() ? "" : ":") + settings,
-                            cluster.command("restart", "--rolling")));
+            found.add(risk(message.toString(), cluster.command("restart", "--rolling")));
         }
         return found;
     }

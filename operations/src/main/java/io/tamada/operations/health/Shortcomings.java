@@ -16,9 +16,7 @@ public final class Shortcomings {
 
     /// Returns a clause for each such candidate; empty if there is none.
     public static String of(HealthFacts facts, List<MemberName> candidates) {
-        MemberName name = facts.view().leaderName();
-        MemberReport leader =
-                name == null ? MemberReport.unreachable("there is no leader") : facts.report(name);
+        MemberReport leader = facts.leaderReport();
         return candidates.stream()
                 .flatMap(candidate ->
                         Stream.ofNullable(worst(facts.report(candidate), leader))

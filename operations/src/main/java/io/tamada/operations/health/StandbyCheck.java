@@ -1,7 +1,5 @@
 package io.tamada.operations.health;
 
-import static io.tamada.operations.health.ClusterFacts.noteIf;
-
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.health.Objection;
 import io.tamada.ha.health.internal.Eligibility;
@@ -45,29 +43,27 @@ final class StandbyCheck implements ClusterCheck {
         for (MemberStatus member : facts.members()) {
             MemberName name = member.name();
             MemberReport report = facts.report(name);
-            if (!HealthFacts.isRunning(report) || !(report.answer() instanceof Answered answer)) {
+            if (!report.isRunning() || !(report.answer() instanceof Answered answer)) {
                 continue;
             }
             Objection obstacle =
                     facts.eligibility()
                             .firstObjection(name, answer, Set.of(Objection.Reason.OBSTACLE));
+            boolean stuck = facts.isStuck(member);
+            boolean starting = !stuck && report.hasStartedWithin(ClusterFacts.SETTLING);
             if (obstacle != null) {
-                boolean temporary =
-                        report.hasStartedWithin(ClusterFacts.SETTLING) && !facts.isStuck(member);
-                found.add(
-                        noteIf(
-                                temporary,
-                                cluster.journalFinding(
-                                        name, HealthReasons.NOT_PROMOTABLE, obstacle.sentence())));
+                Finding unfit =
+                        cluster.journalFinding(
+                                name, HealthReasons.NOT_PROMOTABLE, obstacle.sentence());
+                found.add(unfit.noteIf(starting));
             }
-            if (leader == null || !answer.inRecovery()) {
-                continue;
+            if (leader != null && answer.inRecovery()) {
+                boolean temporary = starting || (!stuck && cluster.isSettling());
+                replication(cluster, member, answer, leader)
+                        .forEach(each -> found.add(each.noteIf(temporary)));
+                differences(report, leader, facts.report(leader))
+                        .forEach(each -> found.add(each.about(name)));
             }
-            boolean temporary = cluster.isSettling(name) && !facts.isStuck(member);
-            replication(cluster, member, answer, leader)
-                    .forEach(each -> found.add(noteIf(temporary, each)));
-            differences(report, leader, facts.report(leader))
-                    .forEach(each -> found.add(each.about(name.value())));
         }
         return found;
     }
@@ -78,13 +74,10 @@ final class StandbyCheck implements ClusterCheck {
         MemberName name = member.name();
         if (name.equals(leader)) {
             // A standby leader may get its WAL from the archive instead of streaming it.
+            String message = "replication from the source cluster is broken";
             return member.replicationState() != null
                     ? List.of()
-                    : List.of(
-                            cluster.journalFinding(
-                                    name,
-                                    HealthReasons.NOT_REPLICATING,
-                                    "replication from the source cluster is broken"));
+                    : List.of(cluster.journalFinding(name, HealthReasons.NOT_REPLICATING, message));
         }
         List<Finding> found = new ArrayList<>();
         // If the member has raised its own alarm, that already gives the cause.
@@ -100,14 +93,12 @@ final class StandbyCheck implements ClusterCheck {
                             .formatted(answer.timeline(), wanted);
             found.add(cluster.journalFinding(name, HealthReasons.OTHER_TIMELINE, message));
         }
-        Objection lag = HealthFacts.lag(facts.view(), facts.settings(), name, answer);
+        Objection lag = facts.lag(name);
         if (lag != null && !answer.tags().noFailover()) {
-            found.add(
-                    HealthReasons.LAGGING
-                            .finding(lag.sentence(), "check its disk and network throughput")
-                            .about(name.value()));
+            String remedy = "check its disk and network throughput";
+            found.add(HealthReasons.LAGGING.finding(lag.sentence(), remedy).about(name));
         }
-        return List.copyOf(found);
+        return found;
     }
 
     private static List<Finding> differences(
@@ -127,13 +118,11 @@ final class StandbyCheck implements ClusterCheck {
         // Members report this version only if PostgreSQL has recorded none. Otherwise each member
         // compares its own with the recorded one.
         if (Shortcomings.hasOtherLibc(own, leaders)) {
+            String version = own.observed().libcVersion();
             found.add(
                     AlarmCode.COLLATION_DIFFERS.finding(
                             "has %s, but %s has %s, so it may sort text differently than the indexes do"
-                                    .formatted(
-                                            own.observed().libcVersion(),
-                                            leader,
-                                            leaders.observed().libcVersion()),
+                                    .formatted(version, leader, leaders.observed().libcVersion()),
                             "give all hosts the same C library; if it is a new one, rebuild the indexes on text"));
         }
         return found;

@@ -1,7 +1,5 @@
 package io.tamada.operations.health;
 
-import static io.tamada.operations.health.ClusterFacts.noteIf;
-
 import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
@@ -45,13 +43,12 @@ final class SynchronousCheck implements ClusterCheck {
         String message =
                 "%d of %d synchronous standbys are available".formatted(available, mode.wanted());
         String remedy = "check that the replicas receive WAL: " + cluster.command("list");
-        return List.of(
-                noteIf(
-                        cluster.isSettling()
-                                && facts.members().stream().noneMatch(m -> m.tags().noSync()),
-                        available == 0 && mode.isStrict()
-                                ? AlarmCode.COMMITS_BLOCKED.finding(
-                                        message + "; commits are blocked", remedy)
-                                : HealthReasons.FEW_SYNC_STANDBYS.finding(message, remedy)));
+        Finding found =
+                available == 0 && mode.isStrict()
+                        ? AlarmCode.COMMITS_BLOCKED.finding(
+                                message + "; commits are blocked", remedy)
+                        : HealthReasons.FEW_SYNC_STANDBYS.finding(message, remedy);
+        boolean tagged = facts.members().stream().anyMatch(m -> m.tags().noSync());
+        return List.of(found.noteIf(cluster.isSettling() && !tagged));
     }
 }
