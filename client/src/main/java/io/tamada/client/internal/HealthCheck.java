@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -50,7 +51,7 @@ public final class HealthCheck {
         HealthFacts facts = access.healthFacts(view);
         StoreServers.Listing voters = access.dcs().voters();
         ClusterHealth health = ClusterHealth.of(facts, voters);
-        found.addAll(causes(health));
+        health.causes().forEach((cause, others) -> found.add(verdict(cause, others)));
         ClusterFacts cluster =
                 new ClusterFacts(facts, health.failover(), health.activity(), voters);
         ClusterCheck.risks().run(cluster).stream()
@@ -65,21 +66,12 @@ public final class HealthCheck {
                         Verdict.ok(name, view.state(member) + (agent == null ? "" : ", " + agent)));
             }
         }
-        found.addAll(
-                clocks(
-                        access,
-                        view.members().stream()
-                                .filter(m -> facts.report(m.name()).isTamada())
-                                .toList()));
+        found.addAll(clocks(access, view, facts));
+        String edit = "tamadactl edit-config " + facts.cluster();
         Stream.concat(
                         view.settings().problems().stream(),
                         DynamicReview.ignoredKeys(view.settings().document()).stream())
-                .forEach(p ->
-                        found.add(
-                                Verdict.warning(
-                                        "configuration",
-                                        p,
-                                        "tamadactl edit-config " + facts.cluster())));
+                .forEach(problem -> found.add(Verdict.warning("configuration", problem, edit)));
         found.addAll(MajorUpgrade.verdicts(access, view));
         return new Report(health, found);
     }
@@ -89,33 +81,8 @@ public final class HealthCheck {
         ClusterHealth health = access.health(view);
         List<Verdict> found =
                 new ArrayList<>(List.of(Verdict.problem("store", Errors.text(outage), "")));
-        found.addAll(causes(health));
+        health.causes().forEach((cause, others) -> found.add(verdict(cause, others)));
         return new Report(health, found);
-    }
-
-    /// Returns one verdict for each cause of bad health. Its text includes the probable
-    /// consequences.
-    private static List<Verdict> causes(ClusterHealth health) {
-        List<Verdict> found = new ArrayList<>();
-        health.causes()
-                .forEach((cause, consequences) -> {
-                    Verdict.Level level = level(cause);
-                    StringBuilder says = new StringBuilder(cause.alarm().message());
-                    String separator = ". Probably related: ";
-                    for (Reason each : consequences) {
-                        level = level(each).compareTo(level) > 0 ? level(each) : level;
-                        if (!each.alarm().code().equals(cause.alarm().code())) {
-                            says.append(separator)
-                                    .append(each.member() == null ? "" : each.about() + ": ")
-                                    .append(each.alarm().message());
-                            separator = "; ";
-                        }
-                    }
-                    found.add(
-                            new Verdict(
-                                    level, cause.about(), says.toString(), cause.alarm().remedy()));
-                });
-        return found;
     }
 
     /// Scripts rely on exit code 1 for every alarm that a member raises, whatever its severity.
@@ -129,6 +96,22 @@ public final class HealthCheck {
             case WARNING -> Verdict.Level.WARNING;
             case CRITICAL -> Verdict.Level.PROBLEM;
         };
+    }
+
+    /// Returns the verdict for one cause of bad health. Its text includes the probable
+    /// consequences.
+    private static Verdict verdict(Reason cause, List<Reason> consequences) {
+        Verdict.Level level = level(cause);
+        StringJoiner related = new StringJoiner("; ", ". Probably related: ", "").setEmptyValue("");
+        for (Reason each : consequences) {
+            level = level(each).compareTo(level) > 0 ? level(each) : level;
+            if (!each.alarm().code().equals(cause.alarm().code())) {
+                String about = each.member() == null ? "" : each.about() + ": ";
+                related.add(about + each.alarm().message());
+            }
+        }
+        return new Verdict(
+                level, cause.about(), cause.alarm().message() + related, cause.alarm().remedy());
     }
 
     private static Verdict verdict(Finding finding) {
@@ -150,15 +133,16 @@ public final class HealthCheck {
     /// be. It is then reported only once, as a reason.
     private static boolean isReason(Finding finding, ClusterHealth health) {
         return health.reasons().stream()
-                .anyMatch(reason ->
-                        reason.about().equals(finding.subject())
-                                && reason.alarm().message().equals(finding.message()));
+                .filter(reason -> reason.about().equals(finding.subject()))
+                .anyMatch(reason -> reason.alarm().message().equals(finding.message()));
     }
 
-    private static List<Verdict> clocks(ClusterAccess access, List<MemberStatus> members) {
+    private static List<Verdict> clocks(ClusterAccess access, GroupView view, HealthFacts facts) {
         SortedMap<Duration, MemberName> offsets = new TreeMap<>();
-        for (MemberStatus member : members) {
-            clockOffset(access, member).ifPresent(offset -> offsets.put(offset, member.name()));
+        for (MemberStatus member : view.members()) {
+            if (facts.report(member.name()).isTamada()) {
+                clockOffset(access, member).ifPresent(offset -> offsets.put(offset, member.name()));
+            }
         }
         Duration apart =
                 offsets.isEmpty() ? Duration.ZERO : offsets.lastKey().minus(offsets.firstKey());

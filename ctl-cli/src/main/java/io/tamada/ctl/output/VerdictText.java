@@ -18,18 +18,14 @@ public final class VerdictText {
         StringBuilder out = new StringBuilder();
         for (Verdict each : verdicts) {
             String word = "%-7s".formatted(word(each));
-            out.append(
-                            switch (each.level()) {
-                                case OK -> colors.green(word);
-                                case NOTE -> word;
-                                case WARNING -> colors.yellow(word);
-                                case PROBLEM -> colors.red(word);
-                            })
-                    .append("  ")
-                    .append(each.about())
-                    .append(": ")
-                    .append(each.says())
-                    .append('\n');
+            String level =
+                    switch (each.level()) {
+                        case OK -> colors.green(word);
+                        case NOTE -> word;
+                        case WARNING -> colors.yellow(word);
+                        case PROBLEM -> colors.red(word);
+                    };
+            out.append(level + "  " + each.about() + ": " + each.says() + "\n");
             if (!each.advice().isEmpty()) {
                 out.append("         hint: ").append(each.advice()).append('\n');
             }

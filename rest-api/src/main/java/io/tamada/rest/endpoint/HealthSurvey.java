@@ -18,6 +18,7 @@ import io.tamada.operations.protocol.JsonBinding.Inline;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -45,11 +46,10 @@ final class HealthSurvey {
     /// metrics scrapes.
     private static final long USABLE_NANOS = Duration.ofMinutes(2).toNanos();
 
-    record Result(
+    private record Result(
             HealthFacts facts,
+            StoreServers.@Nullable Listing voters,
             ClusterHealth health,
-            @Nullable Long failoverSeconds,
-            List<Claim> evidence,
             long atNanos) {}
 
     /// The response to `GET /verdict`.
@@ -80,19 +80,18 @@ final class HealthSurvey {
 
     /// Returns the verdict with its evidence. Waits for at most three rounds of requests.
     Document document() throws InterruptedException {
-        Result result = current();
-        return new Document(
-                new Inline(result.health().document(node.time().wall())),
-                result.failoverSeconds(),
-                result.evidence().stream().map(Evidence::of).toList());
-    }
-
-    Result current() throws InterruptedException {
+        Result result;
         try {
-            return survey().get();
+            result = survey().get();
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
+        HealthFacts facts = result.facts();
+        ClusterHealth health = result.health();
+        return new Document(
+                new Inline(health.document(node.time().wall())),
+                FailoverTime.of(facts, health.failover()).map(Duration::toSeconds).orElse(null),
+                Claim.all(facts, health, result.voters()).stream().map(Evidence::of).toList());
     }
 
     /// Does not wait for an unreachable member, but returns the previous verdict while the survey
@@ -125,15 +124,7 @@ final class HealthSurvey {
         HealthFacts facts = facts(node.status());
         StoreServers.Listing voters = facts.dcsReachable() ? voters() : null;
         ClusterHealth health = ClusterHealth.of(facts, voters);
-        Result result =
-                new Result(
-                        facts,
-                        health,
-                        FailoverTime.of(facts, health.failover())
-                                .map(Duration::toSeconds)
-                                .orElse(null),
-                        Claim.all(facts, health, voters),
-                        node.time().nanos());
+        Result result = new Result(facts, voters, health, node.time().nanos());
         last = result;
         return result;
     }
@@ -153,14 +144,11 @@ final class HealthSurvey {
     }
 
     private HealthFacts facts(HaStatus status) {
-        ClusterView view = status.view();
+        MemberStatus self = MemberStatus.builder(status.member().name()).build();
         return HealthFacts.collect(
                 status.scope(),
-                view == null
-                        ? ClusterView.builder()
-                                .member(MemberStatus.builder(status.member().name()).build())
-                                .build()
-                        : view,
+                Objects.requireNonNullElse(
+                        status.view(), ClusterView.builder().member(self).build()),
                 status.settings(),
                 status.storeReachable() && status.isViewFreshAt(node.time().nanos()),
                 (members, path) -> ask(members, path, PEER_TIMEOUT));
