@@ -13,12 +13,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the entries of `pg_hba.conf` admit the agent and the other members, with the code by
 /// which the agent rejects a change of them. It leaves out what [ServerCheck] tries on a running
 /// server.
 final class AccessCheck implements HostCheck {
+
+    private static final String ADMIT =
+            "add an entry for this user and host before any that rejects them, and configure the password or certificate that it requires";
 
     /// The entries of a primary, and where they come from.
     private record Source(Kind kind, String name, List<String> lines) {}
@@ -38,23 +42,23 @@ final class AccessCheck implements HostCheck {
             return List.of();
         }
         HbaRules rules = HbaRules.of(source.lines());
-        List<Finding> found = new ArrayList<>();
+        CheckReport report = new CheckReport("pg_hba");
         for (String line : rules.openToAll()) {
-            found.add(
-                    Topic.PG_HBA.warning(
-                            source.name() + ": the entry '" + line + "' trusts every address",
-                            "any client that reaches the port can connect without a password",
-                            "restrict the entry to the network of the members, and use the method scram-sha-256"));
+            report.warning(
+                    source.name() + ": the entry '" + line + "' trusts every address",
+                    "any client that reaches the port can connect without a password",
+                    "restrict the entry to the network of the members, and use the method scram-sha-256");
         }
         // A running server reports the errors in its own file.
         if (source.kind() != Kind.FILE || !context.isServerRunning()) {
             for (String line : rules.invalidLines()) {
-                found.add(
-                        Topic.PG_HBA.problem(
-                                "%s: '%s' is not a valid entry"
-                                        .formatted(source.name(), LockOuts.maskSecrets(line)),
-                                "PostgreSQL does not start with an invalid entry, and a running server keeps its previous rules",
-                                "use the format: host DATABASE USER ADDRESS/LENGTH METHOD"));
+                report.problem(
+                        source.name()
+                                + ": '"
+                                + LockOuts.maskSecrets(line)
+                                + "' is not a valid entry",
+                        "PostgreSQL does not start with an invalid entry, and a running server keeps its previous rules",
+                        "use the format: host DATABASE USER ADDRESS/LENGTH METHOD");
             }
         }
 
@@ -63,24 +67,15 @@ final class AccessCheck implements HostCheck {
         if (untried && source.kind() != Kind.NEW_CLUSTER) {
             String why = "the agent cannot monitor or manage its server";
             LockOuts.ofAgent(settings, source.lines())
-                    .ifPresent(text -> found.add(lockOut(source, text, why)));
+                    .ifPresent(text -> report.problem(source.name() + ": " + text, why, ADMIT));
         }
-        Collection<String> hosts = context.otherHosts();
-        if (hosts.isEmpty() && untried) {
-            hosts = ownHosts(settings);
-        }
+        Set<String> others = context.otherHosts();
+        Collection<String> hosts = others.isEmpty() && untried ? ownHosts(settings) : others;
         for (String text : LockOuts.ofMembers(settings, source.lines(), hosts)) {
             String why = "that member cannot follow this one when it is the primary";
-            found.add(lockOut(source, text, why));
+            report.problem(source.name() + ": " + text, why, ADMIT);
         }
-        return List.copyOf(found);
-    }
-
-    private static Finding lockOut(Source source, String text, String why) {
-        return Topic.PG_HBA.problem(
-                source.name() + ": " + text,
-                why,
-                "add an entry for this user and host before any that rejects them, and configure the password or certificate that it requires");
+        return report.findings();
     }
 
     /// Returns the configured entries, else those in the existing file, else those of a new

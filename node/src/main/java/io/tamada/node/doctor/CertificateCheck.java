@@ -38,9 +38,8 @@ final class CertificateCheck implements HostCheck {
             }
             Path own = files.certificate();
             if (own != null) {
-                all.addChain(
-                        "the certificate in " + own,
-                        certificates(own, files.key(), files.password()));
+                List<X509Certificate> chain = certificates(own, files.key(), files.password());
+                all.addChain("the certificate in " + own, chain);
             }
             if (files.ca() != null) {
                 authorities.put(files.ca(), certificates(files.ca(), null, null));

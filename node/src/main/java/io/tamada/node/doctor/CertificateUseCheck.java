@@ -36,13 +36,8 @@ final class CertificateUseCheck implements HostCheck {
     @Override
     public List<Finding> run(DiagnosticContext context) {
         LocalConfiguration local = context.local();
-        ConfigDocument postgresql = context.postgresql();
-        Review review =
-                new Review(
-                        local.document()
-                                .patched(
-                                        ConfigDocument.of(Map.of("postgresql", postgresql.root()))),
-                        new ArrayList<>());
+        var effective = ConfigDocument.of(Map.of("postgresql", context.postgresql().root()));
+        Review review = new Review(local.document().patched(effective), new CheckReport("tls"));
         checkDcs(local, review);
         String unreachable = "tamadactl and other clients that verify it cannot reach this member";
         review.checkPurpose("restapi.certfile", Purpose.SERVER, Severity.WARNING, unreachable);
@@ -57,7 +52,7 @@ final class CertificateUseCheck implements HostCheck {
                 Severity.WARNING,
                 "members with restapi.verify_client reject this member and its tamadactl");
         checkPostgres(review);
-        return review.found();
+        return review.report().findings();
     }
 
     /// Checks the certificate for the DCS, which is set by `cert` or `certfile`, depending on the
@@ -95,11 +90,8 @@ final class CertificateUseCheck implements HostCheck {
                     "a server that verifies client certificates rejects this login");
             modes.add(Objects.toString(review.text(login + ".sslmode")));
         }
-        review.checkPurpose(
-                SERVER_FILE,
-                Purpose.SERVER,
-                Severity.WARNING,
-                "logins that verify the server's certificate fail");
+        String unverified = "logins that verify the server's certificate fail";
+        review.checkPurpose(SERVER_FILE, Purpose.SERVER, Severity.WARNING, unverified);
         if (modes.contains("verify-full")) {
             review.checkHostName(
                     SERVER_FILE,
@@ -110,18 +102,17 @@ final class CertificateUseCheck implements HostCheck {
     }
 
     /// Collects the findings of a configuration. Settings are given by their dotted names.
-    private record Review(ConfigDocument settings, List<Finding> found) {
+    private record Review(ConfigDocument settings, CheckReport report) {
 
         void checkPurpose(String setting, Purpose purpose, Severity severity, String why) {
             if (read(setting).filter(scope -> !scope.allows(purpose)).isPresent()) {
-                found.add(
-                        Topic.TLS.finding(
-                                severity,
-                                setting,
-                                "the certificate in %s lacks the extended key usage %s"
-                                        .formatted(text(setting), purpose),
-                                why,
-                                "reissue the certificate with serverAuth and clientAuth"));
+                report.add(
+                        severity,
+                        setting,
+                        "the certificate in %s lacks the extended key usage %s"
+                                .formatted(text(setting), purpose),
+                        why,
+                        "reissue the certificate with serverAuth and clientAuth");
             }
         }
 
@@ -140,14 +131,13 @@ final class CertificateUseCheck implements HostCheck {
                             .orElse(null);
             if (host != null
                     && read(setting).filter(scope -> !accepted.test(scope, host)).isPresent()) {
-                found.add(
-                        Topic.TLS.finding(
-                                Severity.WARNING,
-                                setting,
-                                "the certificate in %s does not include the name %s from %s"
-                                        .formatted(text(setting), host, address),
-                                why,
-                                "reissue the certificate with that name as a subject alternative name"));
+                report.add(
+                        Severity.WARNING,
+                        setting,
+                        "the certificate in %s does not include the name %s from %s"
+                                .formatted(text(setting), host, address),
+                        why,
+                        "reissue the certificate with that name as a subject alternative name");
             }
         }
 

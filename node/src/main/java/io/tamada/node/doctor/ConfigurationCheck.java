@@ -1,8 +1,6 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.Diagnostic;
-import io.tamada.configuration.Diagnostic.Severity;
-import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.Finding;
 import java.util.List;
 
@@ -11,27 +9,30 @@ final class ConfigurationCheck implements HostCheck {
 
     @Override
     public List<Finding> run(DiagnosticContext context) {
-        return context.findings().stream().map(ConfigurationCheck::explained).toList();
+        return explained(context.findings());
     }
 
-    static Finding explained(Diagnostic finding) {
-        String text = finding.toString();
-        int cut = text.indexOf("; ", finding.place().toString().length());
-        return Topic.CONFIGURATION.finding(
-                finding.severity() == Severity.NOTICE
-                        ? Alarm.Severity.WARNING
-                        : Alarm.Severity.CRITICAL,
-                "",
-                cut < 0 ? text : text.substring(0, cut),
-                why(finding),
-                cut < 0 ? "correct the setting" : text.substring(cut + 2));
-    }
-
-    private static String why(Diagnostic finding) {
-        return switch (finding.severity()) {
-            case REFUSED -> "the agent does not start with this configuration";
-            case INVALID -> "the agent starts, but does not behave as configured";
-            case NOTICE -> "the setting may not have the intended effect";
-        };
+    static List<Finding> explained(List<Diagnostic> findings) {
+        CheckReport report = new CheckReport("configuration");
+        for (Diagnostic finding : findings) {
+            String text = finding.toString();
+            int cut = text.indexOf("; ", finding.place().toString().length());
+            String what = cut < 0 ? text : text.substring(0, cut);
+            String remedy = cut < 0 ? "correct the setting" : text.substring(cut + 2);
+            switch (finding.severity()) {
+                case REFUSED ->
+                        report.problem(
+                                what, "the agent does not start with this configuration", remedy);
+                case INVALID ->
+                        report.problem(
+                                what,
+                                "the agent starts, but does not behave as configured",
+                                remedy);
+                case NOTICE ->
+                        report.warning(
+                                what, "the setting may not have the intended effect", remedy);
+            }
+        }
+        return report.findings();
     }
 }

@@ -35,10 +35,8 @@ record DcsProbe(ReadResult result, List<Finding> causes, List<String> voters) {
                                 context.time()))) {
             Duration timeout = timings.retryTimeout();
             ReadResult result = store.read(Deadline.after(context.time(), timeout));
-            List<String> voters =
-                    result instanceof ReadResult.Seen
-                            ? voters(store, Deadline.after(context.time(), timeout))
-                            : List.of();
+            Deadline by = Deadline.after(context.time(), timeout);
+            List<String> voters = result instanceof ReadResult.Seen ? voters(store, by) : List.of();
             return new DcsProbe(result, store.problems(), voters);
         } catch (IllegalArgumentException e) {
             return new DcsProbe(new ReadResult.Unknown(Errors.text(e)), List.of(), List.of());

@@ -75,11 +75,8 @@ public record DiagnosticContext(
     /// reports.
     @Nullable ServerSettings settings() {
         try {
-            return ServerSettings.of(
-                    local.scope(),
-                    local.name(),
-                    postgresql(),
-                    local.document().section("bootstrap"));
+            ConfigDocument bootstrap = local.document().section("bootstrap");
+            return ServerSettings.of(local.scope(), local.name(), postgresql(), bootstrap);
         } catch (IllegalArgumentException _) {
             return null;
         }
@@ -105,15 +102,13 @@ public record DiagnosticContext(
     /// Prefixes the message of a finding with the name of its setting and the location where that
     /// is set.
     Finding withLocation(Finding found) {
-        return found.subject().isEmpty()
-                ? found
-                : new Finding(
-                        found.code(),
-                        found.severity(),
-                        found.subject(),
-                        nameAndLocation(found.subject().split("\\.", -1)) + ": " + found.message(),
-                        found.consequence(),
-                        found.remedy());
+        String setting = found.subject();
+        if (setting.isEmpty()) {
+            return found;
+        }
+        String what = nameAndLocation(setting.split("\\.", -1)) + ": " + found.message();
+        return new Finding(
+                found.code(), found.severity(), setting, what, found.consequence(), found.remedy());
     }
 
     Path dataDir() {
@@ -140,9 +135,10 @@ public record DiagnosticContext(
         }
     }
 
-    /// Returns the members in the DCS; none if it is unreachable.
-    Collection<MemberStatus> members() {
-        return (view == null ? ClusterView.EMPTY : view).members().values();
+    /// Returns the other members in the DCS; none if it is unreachable.
+    List<MemberStatus> otherMembers() {
+        Collection<MemberStatus> all = (view == null ? ClusterView.EMPTY : view).members().values();
+        return all.stream().filter(member -> !member.name().equals(local.name())).toList();
     }
 
     /// Returns the published address of a member's server; null if it has none.
@@ -154,9 +150,9 @@ public record DiagnosticContext(
     /// Returns the other members' hosts from the DCS, else from the section of the embedded DCS.
     Set<String> otherHosts() {
         Set<String> hosts = new LinkedHashSet<>();
-        for (MemberStatus member : members()) {
+        for (MemberStatus member : otherMembers()) {
             ServerAddress server = address(member);
-            if (server != null && !member.name().equals(local.name())) {
+            if (server != null) {
                 hosts.addAll(server.hosts());
             }
         }
@@ -166,10 +162,5 @@ public record DiagnosticContext(
             }
         }
         return hosts;
-    }
-
-    /// Whether the members run the DCS themselves, so that it is unreachable until they start.
-    boolean isDcsEmbedded() {
-        return local.dcsListenSetting().isPresent();
     }
 }

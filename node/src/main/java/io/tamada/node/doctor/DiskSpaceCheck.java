@@ -3,11 +3,12 @@ package io.tamada.node.doctor;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Finding;
 import io.tamada.pg.os.Mounts;
-import io.tamada.pg.settings.ReplicaMethod;
+import io.tamada.pg.settings.ReplicaMethod.CustomMethod;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 
@@ -21,26 +22,22 @@ final class DiskSpaceCheck implements HostCheck {
     @Override
     public List<Finding> run(DiagnosticContext context) {
         long clone = cloneBytes(context);
-        long missing;
+        Path data = context.dataDir();
+        CheckReport report = new CheckReport("disk");
         try {
-            missing =
-                    Mounts.missingBytes(
-                            Mounts.nearestExisting(context.dataDir()), clone + WAL_RESERVE);
+            long missing = Mounts.missingBytes(Mounts.nearestExisting(data), clone + WAL_RESERVE);
+            if (missing != 0) {
+                String purpose = clone == 0 ? "" : " to clone the leader";
+                report.problem(
+                        "the disk of " + data + " has too little free space" + purpose,
+                        "PostgreSQL stops when it cannot write WAL, and a clone fails when the disk is full",
+                        "free at least %s MB, or move the data directory"
+                                .formatted(Math.ceilDiv(missing, MEGABYTE)));
+            }
         } catch (IOException _) {
             // A container may have no mount table.
-            return List.of();
         }
-        return missing == 0
-                ? List.of()
-                : List.of(
-                        Topic.DISK.problem(
-                                "the disk of %s has too little free space%s"
-                                        .formatted(
-                                                context.dataDir(),
-                                                clone == 0 ? "" : " to clone the leader"),
-                                "PostgreSQL stops when it cannot write WAL, and a clone fails when the disk is full",
-                                "free at least %s MB, or move the data directory"
-                                        .formatted(Math.ceilDiv(missing, MEGABYTE))));
+        return report.findings();
     }
 
     /// Returns 0 if this member needs no clone on this disk, or if its size is unknown.
@@ -52,9 +49,7 @@ final class DiskSpaceCheck implements HostCheck {
                 || leader == null
                 || settings == null
                 || settings.replicaMethods.stream()
-                        .anyMatch(method ->
-                                method instanceof ReplicaMethod.CustomMethod custom
-                                        && custom.mountsData())) {
+                        .anyMatch(m -> m instanceof CustomMethod custom && custom.mountsData())) {
             return 0;
         }
         try {

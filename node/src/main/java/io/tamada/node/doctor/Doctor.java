@@ -1,7 +1,9 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.Diagnostic;
+import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.configuration.SourceLocation;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.Finding;
@@ -9,7 +11,6 @@ import io.tamada.ha.time.SystemTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// The list of a member's checks. `tamada doctor` runs it once, and the agent runs those that are
 /// [due][HostCheck#due]. The checks of a running server are listed in
@@ -42,32 +43,22 @@ public final class Doctor {
         return checks().stream().filter(check -> check.due() == due).toList();
     }
 
-    static List<Finding> run(List<HostCheck> checks, DiagnosticContext context)
-            throws InterruptedException {
-        List<Finding> found = new ArrayList<>();
-        for (HostCheck check : checks) {
-            found.addAll(check.run(context));
-        }
-        return found;
-    }
-
     /// Returns warnings about settings that would prevent other hosts from connecting. These checks
     /// need neither the DCS nor a server, and never prevent a start or a reload.
     public static List<Diagnostic> notices(LocalConfiguration local) {
+        List<Diagnostic> notices = new ArrayList<>();
         try {
-            return run(checks(HostCheck.Due.ON_LOAD), DiagnosticContext.of(local, new SystemTime()))
-                    .stream()
-                    .map(found ->
-                            new Diagnostic(
-                                    Diagnostic.Severity.NOTICE,
-                                    local.locationOf(found.subject().split("\\.", -1)),
-                                    found.subject(),
-                                    found.text()))
-                    .toList();
+            for (HostCheck check : checks(HostCheck.Due.ON_LOAD)) {
+                for (Finding found : check.run(DiagnosticContext.of(local, new SystemTime()))) {
+                    SourceLocation place = local.locationOf(found.subject().split("\\.", -1));
+                    notices.add(
+                            new Diagnostic(Severity.NOTICE, place, found.subject(), found.text()));
+                }
+            }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            return List.of();
         }
+        return notices;
     }
 
     /// Reads the DCS, then runs all other checks.
@@ -82,7 +73,9 @@ public final class Doctor {
                         ? context.withView(view)
                         : context;
         List<Finding> found = new ArrayList<>(new DcsCheck(probe).run(seen));
-        found.addAll(run(checks(), seen));
+        for (HostCheck check : checks()) {
+            found.addAll(check.run(seen));
+        }
         // Problems first, then in the order of the checks.
         return found.stream()
                 .map(seen::withLocation)
@@ -93,9 +86,8 @@ public final class Doctor {
 
     /// Returns the findings for a configuration that is too broken for the other checks to run.
     public static List<Finding> refused(LocalConfiguration local) {
-        return Stream.concat(
-                        local.findings().stream().map(ConfigurationCheck::explained),
-                        SecretsCheck.readableFiles(local).stream())
-                .toList();
+        List<Finding> found = new ArrayList<>(ConfigurationCheck.explained(local.findings()));
+        found.addAll(SecretsCheck.readableFiles(local).findings());
+        return found;
     }
 }

@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -45,14 +44,10 @@ public final class FencingCheck implements HostCheck {
                 || hasWatchdog(local)) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Diagnostic(
-                        Diagnostic.Severity.REFUSED,
-                        local.locationOf("lease_guard"),
-                        "lease_guard",
-                        "there is no watchdog, and the lease guard cannot be started: "
-                                + guardFailure
-                                + "; otherwise set up a watchdog, or set lease_guard: off to lead without fencing"));
+        String problem =
+                "lease_guard: there is no watchdog, and the lease guard cannot be started: %s; otherwise set up a watchdog, or set lease_guard: off to lead without fencing"
+                        .formatted(guardFailure);
+        return Optional.of(local.toDiagnostic("lease_guard", problem));
     }
 
     private static @Nullable String guardFailure(LocalConfiguration local, GuardTrial guard) {
@@ -82,31 +77,26 @@ public final class FencingCheck implements HostCheck {
 
     @Override
     public List<Finding> run(DiagnosticContext context) {
-        List<Finding> found = new ArrayList<>();
-        checkLeaseGuard(context, found);
-
+        CheckReport report = new CheckReport("fencing");
+        checkLeaseGuard(context, report.under("lease guard"));
         if (guardMode(context.local()) == LeaseGuard.Mode.OFF && !hasWatchdog(context.local())) {
-            found.add(
-                    Topic.FENCING.warning(
-                            "lease_guard is off and there is no watchdog, so this member leads without fencing",
-                            "if the agent is killed or frozen, PostgreSQL keeps accepting writes after a failover (split-brain)",
-                            "remove lease_guard: off, or set up a watchdog"));
+            report.warning(
+                    "lease_guard is off and there is no watchdog, so this member leads without fencing",
+                    "if the agent is killed or frozen, PostgreSQL keeps accepting writes after a failover (split-brain)",
+                    "remove lease_guard: off, or set up a watchdog");
         }
         WatchdogSettings watchdog = watchdog(context.local());
         if (watchdog != null) {
-            checkDevice(context, watchdog, found);
-            checkSafetyMargin(context, found);
+            checkDevice(context, watchdog, report.under("watchdog"));
+            checkSafetyMargin(context, report.under("watchdog"));
         }
-        return found;
+        return report.findings();
     }
 
     public static LeaseGuard.Mode guardMode(LocalConfiguration local) {
-        String word =
-                Objects.toString(
-                                local.document().at("lease_guard"),
-                                AgentKeys.LEASE_GUARD.defaultValue())
-                        .toLowerCase(Locale.ROOT);
-        return switch (word) {
+        Object given = local.document().at("lease_guard");
+        String word = Objects.toString(given, AgentKeys.LEASE_GUARD.defaultValue());
+        return switch (word.toLowerCase(Locale.ROOT)) {
             case "off", "false", "disabled" -> LeaseGuard.Mode.OFF;
             case "required", "require" -> LeaseGuard.Mode.REQUIRED;
             default -> LeaseGuard.Mode.ON;
@@ -123,14 +113,14 @@ public final class FencingCheck implements HostCheck {
         }
     }
 
-    private static void checkLeaseGuard(DiagnosticContext context, List<Finding> found) {
+    private static void checkLeaseGuard(DiagnosticContext context, CheckReport report) {
         String failure = guardFailure(context.local(), context.guard());
         if (failure == null) {
             return;
         }
         Optional<Diagnostic> refusal = refusal(context.local(), failure);
         if (refusal.isPresent()) {
-            found.add(ConfigurationCheck.explained(refusal.get()));
+            report.findings().addAll(ConfigurationCheck.explained(List.of(refusal.get())));
             return;
         }
         String what = "the lease guard cannot be started: " + failure;
@@ -141,7 +131,7 @@ public final class FencingCheck implements HostCheck {
                 required
                         ? "with lease_guard: required this member never becomes the leader"
                         : "if the agent is killed or frozen, only a watchdog prevents split-brain";
-        found.add(Topic.LEASE_GUARD.finding(severity(required), "", what, why, remedy));
+        report.add(severity(required), "", what, why, remedy);
     }
 
     private static Severity severity(boolean required) {
@@ -149,7 +139,7 @@ public final class FencingCheck implements HostCheck {
     }
 
     private static void checkDevice(
-            DiagnosticContext context, WatchdogSettings watchdog, List<Finding> found) {
+            DiagnosticContext context, WatchdogSettings watchdog, CheckReport report) {
         boolean required = watchdog.mode() == WatchdogSettings.Mode.REQUIRED;
         String given = context.text("watchdog", "device");
         Path device = watchdog.device();
@@ -157,11 +147,8 @@ public final class FencingCheck implements HostCheck {
         if (deviceExists ? Files.isWritable(device) : !required && given == null) {
             return;
         }
-        String what =
-                context.nameAndLocation("watchdog", "device")
-                        + ": "
-                        + device
-                        + (deviceExists ? " is not writable by this user" : " does not exist");
+        String fault = deviceExists ? " is not writable by this user" : " does not exist";
+        String what = context.nameAndLocation("watchdog", "device") + ": " + device + fault;
         String remedy =
                 deviceExists
                         ? "grant this user write access with a udev rule"
@@ -170,25 +157,21 @@ public final class FencingCheck implements HostCheck {
                 required
                         ? "with watchdog.mode: required this member never becomes the leader"
                         : "the member runs without a watchdog, so a hung host is not reset";
-        found.add(Topic.WATCHDOG.finding(severity(required), "", what, why, remedy));
+        report.add(severity(required), "", what, why, remedy);
     }
 
-    private static void checkSafetyMargin(DiagnosticContext context, List<Finding> found) {
+    private static void checkSafetyMargin(DiagnosticContext context, CheckReport report) {
         Duration ttl = context.cluster().timings().ttl();
         long set = Values.integer(context.text("watchdog", "safety_margin")).orElse(0);
         long given = set < 0 ? ttl.toSeconds() / 2 : set;
         long used = LeaseMargins.watchdog(ttl, given).toSeconds();
         if (used < given) {
-            found.add(
-                    Topic.WATCHDOG.warning(
-                            "%s: does not fit a ttl of %d s"
-                                    .formatted(
-                                            context.nameAndLocation("watchdog", "safety_margin"),
-                                            ttl.toSeconds()),
-                            "it leaves too little time to renew the lease, so a margin of "
-                                    + used
-                                    + " s is used",
-                            "remove the setting, decrease safety_margin, or increase ttl"));
+            String setting = context.nameAndLocation("watchdog", "safety_margin");
+            report.warning(
+                    "%s: does not fit a ttl of %d s".formatted(setting, ttl.toSeconds()),
+                    "it leaves too little time to renew the lease, so a margin of %s s is used"
+                            .formatted(used),
+                    "remove the setting, decrease safety_margin, or increase ttl");
         }
     }
 }

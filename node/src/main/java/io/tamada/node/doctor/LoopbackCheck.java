@@ -1,7 +1,6 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
-import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.Finding;
 import io.tamada.io.host.HostNames;
@@ -30,57 +29,49 @@ final class LoopbackCheck implements HostCheck {
 
     @Override
     public List<Finding> run(DiagnosticContext context) {
-        LocalConfiguration local = context.local();
-        Set<String> others = context.otherHosts();
+        CheckReport report = new CheckReport("addresses");
         List<Port> ports = new ArrayList<>();
-        local.dcsListenSetting()
-                .map(key ->
-                        new Port(
-                                local.dcsSection(),
-                                key,
-                                "self_addr",
-                                "bind_addr",
-                                "the DCS server"))
-                .ifPresent(ports::add);
+        String dcs = context.local().dcsSection();
+        Optional<String> dcsListen = context.local().dcsListenSetting();
+        dcsListen.ifPresent(
+                key -> ports.add(new Port(dcs, key, "self_addr", "bind_addr", "the DCS server")));
         ports.add(new Port("restapi", "listen", "connect_address", "listen", "the REST API"));
         ports.add(new Port("postgresql", "listen", "connect_address", "listen", "PostgreSQL"));
-        return ports.stream().flatMap(port -> finding(local, port, others).stream()).toList();
+        ports.forEach(port -> check(context, port, report));
+        return report.findings();
     }
 
-    private static Optional<Finding> finding(
-            LocalConfiguration local, Port port, Set<String> others) {
-        HostPort listen = address(local, port.section(), port.listen()).orElse(null);
+    private static void check(DiagnosticContext context, Port port, CheckReport report) {
+        HostPort listen = address(context, port.section(), port.listen()).orElse(null);
         if (listen == null || listen.isWildcard()) {
-            return Optional.empty();
+            return;
         }
         // PostgreSQL binds every address of a name, and Java only the first.
         if (port.section().equals("postgresql")
                 && !listen.hosts().stream().allMatch(HostNames::isLoopback)) {
-            return Optional.empty();
+            return;
         }
+        Set<String> others = context.otherHosts();
+        Optional<String> published =
+                address(context, port.section(), port.published())
+                        .flatMap(address -> address.hosts().stream().findFirst());
         for (String name : listen.hosts()) {
             InetAddress bound = HostNames.hiddenLoopback(name).orElse(null);
-            String published =
-                    address(local, port.section(), port.published())
-                            .flatMap(address -> address.hosts().stream().findFirst())
-                            .orElse(name);
-            if (bound != null && !HostNames.isSingleHost(published, others)) {
-                return Optional.of(
-                        Topic.ADDRESSES.finding(
-                                others.isEmpty() ? Severity.WARNING : Severity.CRITICAL,
-                                port.section() + "." + port.listen(),
-                                "this host resolves '%s' to the loopback address %s"
-                                        .formatted(name, bound.getHostAddress()),
-                                "other hosts cannot reach " + port.server() + " of this member",
-                                "set %s.%s to 0.0.0.0:%s, or correct the name's address in /etc/hosts"
-                                        .formatted(port.section(), port.remedy(), listen.port())));
+            if (bound != null && !HostNames.isSingleHost(published.orElse(name), others)) {
+                report.add(
+                        others.isEmpty() ? Severity.WARNING : Severity.CRITICAL,
+                        port.section() + "." + port.listen(),
+                        "this host resolves '%s' to the loopback address %s"
+                                .formatted(name, bound.getHostAddress()),
+                        "other hosts cannot reach " + port.server() + " of this member",
+                        "set %s.%s to 0.0.0.0:%s, or correct the name's address in /etc/hosts"
+                                .formatted(port.section(), port.remedy(), listen.port()));
+                return;
             }
         }
-        return Optional.empty();
     }
 
-    private static Optional<HostPort> address(LocalConfiguration local, String... path) {
-        return Optional.ofNullable(DiagnosticContext.text(local.document(), path))
-                .flatMap(text -> HostPort.parse(text, 5432));
+    private static Optional<HostPort> address(DiagnosticContext context, String... path) {
+        return Optional.ofNullable(context.text(path)).flatMap(text -> HostPort.parse(text, 5432));
     }
 }

@@ -1,9 +1,9 @@
 package io.tamada.node.doctor;
 
 import io.tamada.ha.model.Finding;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Compares `partner_addrs` with the current voters of the embedded DCS. A running agent discovers
@@ -19,22 +19,19 @@ final class PartnerList {
     /// @param voters empty if they are unknown
     static Optional<Finding> check(
             String section, List<String> partners, @Nullable String own, List<String> voters) {
-        List<String> gone = without(partners, voters, own);
-        List<String> added = without(voters, partners, own);
-        if (voters.isEmpty() || (gone.isEmpty() && added.isEmpty())) {
-            return Optional.empty();
+        StringJoiner differences = new StringJoiner(", and ");
+        without(partners, voters, own).forEach(gone -> differences.add(gone + " is not a voter"));
+        without(voters, partners, own)
+                .forEach(added -> differences.add("the voter " + added + " is missing"));
+        CheckReport report = new CheckReport(DcsCheck.TOPIC);
+        if (!voters.isEmpty() && differences.length() > 0) {
+            report.warning(
+                    section + ".partner_addrs is out of date: " + differences,
+                    "tamadactl, and any agent that has lost its DCS data, look for the DCS only at these addresses",
+                    "set it to %s and reload, unless a host is being added or removed now"
+                            .formatted(without(voters, List.of(), own)));
         }
-        List<String> differences = new ArrayList<>();
-        gone.forEach(address -> differences.add(address + " is not a voter"));
-        added.forEach(address -> differences.add("the voter " + address + " is missing"));
-        return Optional.of(
-                Topic.STORE.warning(
-                        section
-                                + ".partner_addrs is out of date: "
-                                + String.join(", and ", differences),
-                        "tamadactl, and any agent that has lost its DCS data, look for the DCS only at these addresses",
-                        "set it to %s and reload, unless a host is being added or removed now"
-                                .formatted(without(voters, List.of(), own))));
+        return report.findings().stream().findFirst();
     }
 
     private static List<String> without(

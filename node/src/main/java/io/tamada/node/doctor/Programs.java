@@ -27,12 +27,12 @@ public final class Programs {
         this.searchPath = environment.getOrDefault("PATH", "");
     }
 
-    String nameOf(String program) {
+    public String nameOf(String program) {
         return Objects.toString(local.at("postgresql", "bin_name", program), program);
     }
 
     /// Returns `bin_dir` or its default; blank if the `PATH` is searched.
-    String directory() {
+    public String directory() {
         String given = Objects.toString(local.at("postgresql", "bin_dir"), "");
         Path data = Path.of(Objects.toString(local.at("postgresql", "data_dir"), ""));
         return given.isBlank()

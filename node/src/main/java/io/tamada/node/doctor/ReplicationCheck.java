@@ -7,7 +7,6 @@ import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.PgVersion;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Checks that the parameters which the agent would write give every member a WAL sender and a
@@ -22,32 +21,27 @@ final class ReplicationCheck implements HostCheck {
         }
         Parameters parameters =
                 Parameters.configured(settings, PgVersion.UNKNOWN, MemberRole.PRIMARY);
-        long known =
-                context.members().stream()
-                        .filter(member -> !member.name().equals(context.local().name()))
-                        .count();
-        long standbys = Math.max(known, context.local().dcsPeers().size());
+        long standbys = Math.max(context.otherMembers().size(), context.local().dcsPeers().size());
 
-        List<Finding> found = new ArrayList<>();
-        checkLimit(parameters, "max_wal_senders", standbys + 2, "a base backup", found);
+        CheckReport report = new CheckReport("replication");
+        checkLimit(parameters, "max_wal_senders", standbys + 2, "a base backup", report);
         ClusterSettings cluster = context.cluster();
         if (cluster.useSlots()) {
             long needed = standbys + cluster.permanentSlots().size();
-            checkLimit(parameters, "max_replication_slots", needed, "the permanent slots", found);
+            checkLimit(parameters, "max_replication_slots", needed, "the permanent slots", report);
         }
-        return List.copyOf(found);
+        return report.findings();
     }
 
     private static void checkLimit(
-            Parameters parameters, String name, long needed, String more, List<Finding> found) {
+            Parameters parameters, String name, long needed, String more, CheckReport report) {
         long value = Values.integer(parameters.values().get(name)).orElse(needed);
         if (value < needed) {
-            found.add(
-                    Topic.REPLICATION.problem(
-                            "%s is %s, but the standbys and %s need %s"
-                                    .formatted(name, value, more, needed),
-                            "some members cannot be cloned, or cannot replicate from the leader",
-                            "increase it with tamadactl edit-config, or in bootstrap.dcs before the first start"));
+            report.problem(
+                    "%s is %s, but the standbys and %s need %s"
+                            .formatted(name, value, more, needed),
+                    "some members cannot be cloned, or cannot replicate from the leader",
+                    "increase it with tamadactl edit-config, or in bootstrap.dcs before the first start");
         }
     }
 }

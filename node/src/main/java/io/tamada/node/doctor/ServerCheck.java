@@ -13,7 +13,6 @@ import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +31,10 @@ final class ServerCheck implements HostCheck {
     @Override
     public List<Finding> run(DiagnosticContext context) throws InterruptedException {
         ServerSettings settings = context.settings();
-        List<Finding> found = new ArrayList<>();
         if (settings == null) {
-            return found;
+            return List.of();
         }
+        CheckReport report = new CheckReport("server");
         LoginRehearsal logins = new LoginRehearsal(settings);
         Map<String, ServerAddress> upstreams = new LinkedHashMap<>();
         ClusterView view = context.view();
@@ -44,7 +43,7 @@ final class ServerCheck implements HostCheck {
         if (leader != null && address != null && !leader.name().equals(context.local().name())) {
             upstreams.put("the leader " + leader.name(), address);
         }
-        if (context.isServerRunning() && checkLocalServer(context, logins, found)) {
+        if (context.isServerRunning() && checkLocalServer(context, logins, report)) {
             String given = context.text("postgresql", "connect_address");
             ServerAddress own =
                     given == null
@@ -57,62 +56,55 @@ final class ServerCheck implements HostCheck {
                 upstreams.put("PostgreSQL at " + own.urlForm(), own);
             }
         }
-        checkReplicationLogins(logins, upstreams, found);
-        return found;
+        checkReplicationLogins(logins, upstreams, report);
+        return report.findings();
     }
 
     /// @return whether the agent can log in as a superuser
     private static boolean checkLocalServer(
-            DiagnosticContext context, LoginRehearsal logins, List<Finding> found)
+            DiagnosticContext context, LoginRehearsal logins, CheckReport report)
             throws InterruptedException {
         ServerSettings settings = logins.settings();
-        ServerAddress address = logins.localAddress();
         String user = settings.superuser.usernameOrSystemUser();
-        try (PersistentSession sql =
-                new PersistentSession(_ -> logins.connectAsSuperuser(address))) {
+        try (PersistentSession sql = new PersistentSession(_ -> logins.connectAsSuperuser())) {
             if (!"on".equals(sql.one(LOGIN_TIMEOUT, "SHOW is_superuser"))) {
-                found.add(
-                        Topic.SERVER.problem(
-                                "user " + user + " is not a superuser",
-                                "the agent cannot promote the server, read files for pg_rewind or change settings",
-                                "ALTER ROLE " + user + " SUPERUSER"));
+                report.problem(
+                        "user " + user + " is not a superuser",
+                        "the agent cannot promote the server, read files for pg_rewind or change settings",
+                        "ALTER ROLE " + user + " SUPERUSER");
                 return false;
             }
             if (settings.repair.useRewind() && !"t".equals(sql.one(REWINDABLE))) {
-                found.add(
-                        Topic.REWIND.warning(
+                report.under("rewind")
+                        .warning(
                                 "pg_rewind requires full_page_writes, and either wal_log_hints or data checksums",
                                 "without them, a former primary must be reinitialized",
-                                "set full_page_writes and wal_log_hints to on, and restart PostgreSQL"));
+                                "set full_page_writes and wal_log_hints to on, and restart PostgreSQL");
             }
-            ServerChecks.Report report = ServerChecks.once(settings, sql, context.time().wall());
-            found.addAll(report.findings());
-            if (Boolean.FALSE.equals(report.observations().archives())) {
-                found.add(
-                        Topic.ARCHIVE.finding(
+            ServerChecks.Report once = ServerChecks.once(settings, sql, context.time().wall());
+            report.findings().addAll(once.findings());
+            if (Boolean.FALSE.equals(once.observations().archives())) {
+                report.under("archive")
+                        .add(
                                 Severity.NOTE,
                                 "",
                                 "WAL is not archived",
                                 "a mistake such as DROP TABLE is replicated to all standbys, and point-in-time recovery needs a WAL archive",
-                                "set archive_mode and archive_command (see docs/backups.md), unless pg_receivewal already saves the WAL"));
+                                "set archive_mode and archive_command (see docs/backups.md), unless pg_receivewal already saves the WAL");
             }
             return true;
         } catch (SQLException e) {
-            String server = "PostgreSQL at " + address.urlForm();
-            found.add(
-                    logins.libpqAdmitsSuperuser(address, e)
-                            ? Topic.SERVER.problem(
-                                    "psql can log in to "
-                                            + server
-                                            + ", but the agent's JDBC driver cannot: "
-                                            + Sql.problem(e),
-                                    "the agent cannot monitor or manage its server, although Patroni can",
-                                    "set postgresql.use_unix_socket with a local peer entry in pg_hba, or put a password or a PEM key into postgresql.authentication.superuser")
-                            : refused(
-                                    server,
-                                    user,
-                                    e,
-                                    "the agent cannot monitor or manage its server"));
+            String server = "PostgreSQL at " + logins.localAddress().urlForm();
+            if (logins.libpqAdmitsSuperuser(e)) {
+                report.problem(
+                        "psql can log in to %s, but the agent's JDBC driver cannot: %s"
+                                .formatted(server, Sql.problem(e)),
+                        "the agent cannot monitor or manage its server, although Patroni can",
+                        "set postgresql.use_unix_socket with a local peer entry in pg_hba, or put a password or a PEM key into postgresql.authentication.superuser");
+            } else {
+                reportRefusal(
+                        server, user, e, "the agent cannot monitor or manage its server", report);
+            }
             return false;
         }
     }
@@ -121,18 +113,14 @@ final class ServerCheck implements HostCheck {
     ///
     /// @param servers the addresses by the names for the messages
     private static void checkReplicationLogins(
-            LoginRehearsal logins, Map<String, ServerAddress> servers, List<Finding> found) {
+            LoginRehearsal logins, Map<String, ServerAddress> servers, CheckReport report) {
         String user = logins.settings().replication.usernameOrSystemUser() + " (for replication)";
         for (Map.Entry<String, ServerAddress> server : servers.entrySet()) {
             try {
                 logins.tryReplicationLogin(server.getValue());
             } catch (SQLException e) {
-                found.add(
-                        refused(
-                                server.getKey(),
-                                user,
-                                e,
-                                "a standby cannot replicate from this server"));
+                String why = "a standby cannot replicate from this server";
+                reportRefusal(server.getKey(), user, e, why, report);
                 if (Sql.isPasswordRefused(e)) {
                     return;
                 }
@@ -140,8 +128,9 @@ final class ServerCheck implements HostCheck {
         }
     }
 
-    private static Finding refused(String server, String user, SQLException e, String why) {
-        return Topic.SERVER.problem(
+    private static void reportRefusal(
+            String server, String user, SQLException e, String why, CheckReport report) {
+        report.problem(
                 "cannot connect to %s as user %s: %s".formatted(server, user, Sql.problem(e)),
                 why,
                 switch (String.valueOf(e.getSQLState())) {

@@ -11,7 +11,6 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Loads the certificates and keys as the agent does. [CertificateCheck] reports their expiry.
@@ -19,22 +18,21 @@ final class TlsCheck implements HostCheck {
 
     @Override
     public List<Finding> run(DiagnosticContext context) {
-        List<Finding> found = new ArrayList<>();
+        CheckReport report = new CheckReport("tls");
         for (TlsFiles files : TlsFiles.all(context.local())) {
             try {
-                load(context, files, found);
+                load(context, files, report);
             } catch (IOException e) {
-                found.add(
-                        Topic.TLS.problem(
-                                context.nameAndLocation(files.section()) + ": " + Errors.text(e),
-                                files.why(),
-                                "specify PEM files that this user can read, a key that matches the certificate, and the password of an encrypted key"));
+                report.problem(
+                        context.nameAndLocation(files.section()) + ": " + Errors.text(e),
+                        files.why(),
+                        "specify PEM files that this user can read, a key that matches the certificate, and the password of an encrypted key");
             }
         }
-        return found;
+        return report.findings();
     }
 
-    private static void load(DiagnosticContext context, TlsFiles files, List<Finding> found)
+    private static void load(DiagnosticContext context, TlsFiles files, CheckReport report)
             throws IOException {
         if (files.ca() != null) {
             var _ = TlsManagers.trustManager(files.ca());
@@ -48,19 +46,17 @@ final class TlsCheck implements HostCheck {
         for (Certificate each : PemFiles.certificates(certificate)) {
             Instant from = ((X509Certificate) each).getNotBefore().toInstant();
             if (context.time().wall().isBefore(from)) {
-                found.add(
-                        Topic.TLS.problem(
-                                "a certificate in " + certificate + " is not valid until " + from,
-                                files.why(),
-                                "check the clock of this host, or wait until the certificate is valid"));
+                report.problem(
+                        "a certificate in " + certificate + " is not valid until " + from,
+                        files.why(),
+                        "check the clock of this host, or wait until the certificate is valid");
             }
         }
         if (Files.getPosixFilePermissions(key).contains(PosixFilePermission.OTHERS_READ)) {
-            found.add(
-                    Topic.TLS.warning(
-                            "the private key " + key + " is world-readable",
-                            "any local user can use it to impersonate this member",
-                            "chmod 0600 " + key));
+            report.warning(
+                    "the private key " + key + " is world-readable",
+                    "any local user can use it to impersonate this member",
+                    "chmod 0600 " + key);
         }
     }
 }

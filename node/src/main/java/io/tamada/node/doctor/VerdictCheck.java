@@ -25,19 +25,18 @@ final class VerdictCheck implements HostCheck {
         if (verdict == null) {
             return List.of();
         }
-        return verdict.reasons().stream()
-                .filter(reason -> reason.cause() == null)
-                .limit(1)
-                .map(first -> finding(verdict, first))
-                .toList();
-    }
-
-    private static Finding finding(VerdictDocument verdict, VerdictDocument.Reason first) {
-        String about = Objects.toString(first.member(), "cluster");
-        return Topic.HEALTH.warning(
-                "the cluster is " + verdict.state(),
-                about + ": " + first.alarm().fields().get("message"),
-                "run tamadactl doctor for all reasons");
+        CheckReport report = new CheckReport("health");
+        for (VerdictDocument.Reason reason : verdict.reasons()) {
+            if (reason.cause() == null) {
+                String about = Objects.toString(reason.member(), "cluster");
+                report.warning(
+                        "the cluster is " + verdict.state(),
+                        about + ": " + reason.alarm().fields().get("message"),
+                        "run tamadactl doctor for all reasons");
+                break;
+            }
+        }
+        return report.findings();
     }
 
     /// Returns null if the agent does not run; other checks report why.

@@ -44,41 +44,27 @@ public final class DoctorReport {
                 exitCode() == 0
                         ? "no problems found\n"
                         : "problems: %d, warnings: %d%n".formatted(problems(), warnings());
-        return redactor.redacted(
-                found.stream().map(DoctorReport::text).collect(Collectors.joining()) + summary);
+        String lines = found.stream().map(Line::of).map(Line::text).collect(Collectors.joining());
+        return redactor.redacted(lines + summary);
     }
 
     /// Returns the findings as a JSON array on one line.
     public String json() {
-        return redactor.redacted(
-                Json.compact(
-                                found.stream()
-                                        .map(DoctorReport::line)
-                                        .map(JsonBinding::write)
-                                        .toList())
-                        + "\n");
+        var lines = found.stream().map(Line::of).map(JsonBinding::write).toList();
+        return redactor.redacted(Json.compact(lines) + "\n");
     }
 
-    private static String text(Finding found) {
-        return "%s: %s: %s%n".formatted(level(found), found.code().id(), found.message())
-                + (found.consequence().isEmpty()
-                        ? ""
-                        : "    why: %s%n".formatted(found.consequence()))
-                + "    fix: %s%n".formatted(found.remedy());
-    }
+    private record Line(String severity, String check, String what, String why, String fix) {
+        static Line of(Finding found) {
+            String level = found.isCritical() ? "problem" : found.severity().text();
+            return new Line(
+                    level, found.code().id(), found.message(), found.consequence(), found.remedy());
+        }
 
-    private record Line(String severity, String check, String what, String why, String fix) {}
-
-    private static Line line(Finding found) {
-        return new Line(
-                level(found),
-                found.code().id(),
-                found.message(),
-                found.consequence(),
-                found.remedy());
-    }
-
-    private static String level(Finding found) {
-        return found.isCritical() ? "problem" : found.severity().text();
+        String text() {
+            return "%s: %s: %s%n".formatted(severity, check, what)
+                    + (why.isEmpty() ? "" : "    why: %s%n".formatted(why))
+                    + "    fix: %s%n".formatted(fix);
+        }
     }
 }

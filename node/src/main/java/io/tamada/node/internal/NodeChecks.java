@@ -1,6 +1,7 @@
 package io.tamada.node.internal;
 
 import io.tamada.configuration.Diagnostic;
+import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.configuration.DynamicReview;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.SourceLocation;
@@ -8,6 +9,7 @@ import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.io.file.InputReader;
@@ -17,15 +19,21 @@ import io.tamada.node.doctor.Doctor;
 import io.tamada.node.doctor.FencingCheck;
 import io.tamada.node.doctor.GuardTrial;
 import io.tamada.node.log.Redactor;
+import io.tamada.operations.protocol.MemberIdentity;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.OwnUser;
+import io.tamada.pg.os.RuntimeFiles;
 import io.tamada.pg.server.RunningPostmaster;
+import io.tamada.rest.MemberRelay;
+import io.tamada.rest.RestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -38,6 +46,8 @@ public final class NodeChecks {
     private static final Set<String> CREATED_LATER =
             Set.of("dir", "data_dir", "cacert", "cert", "key");
 
+    private static final Duration OWN_AGENT_TIMEOUT = Duration.ofSeconds(3);
+
     private NodeChecks() {}
 
     /// Returns all findings about the configuration and the directories and executables it names. A
@@ -48,13 +58,9 @@ public final class NodeChecks {
     /// @param ports whether to report ports that are in use
     public static List<Diagnostic> validate(
             LocalConfiguration configuration, Map<String, String> environment, boolean ports) {
-        List<Diagnostic> findings =
-                findings(
-                        configuration,
-                        environment,
-                        ports,
-                        found -> downgradeIfNotCreated(configuration, found));
-        if (findings.stream().noneMatch(found -> found.severity() == Diagnostic.Severity.REFUSED)) {
+        UnaryOperator<Diagnostic> lenient = found -> downgradeIfNotCreated(configuration, found);
+        List<Diagnostic> findings = findings(configuration, environment, ports, lenient);
+        if (refusals(findings).isEmpty()) {
             findings.addAll(Doctor.notices(configuration));
             findings.addAll(ignoredStoredKeys(configuration));
         }
@@ -69,26 +75,20 @@ public final class NodeChecks {
     /// Tamada keep in the data directory.
     private static List<Diagnostic> ignoredStoredKeys(LocalConfiguration configuration) {
         Path copy = SideFile.DYNAMIC_COPY.of(configuration.dataDir());
+        if (!Files.exists(copy)) {
+            return List.of();
+        }
         List<String> texts;
         try {
-            texts =
-                    !Files.exists(copy)
-                            ? List.of()
-                            : DynamicReview.ignoredKeys(
-                                    ConfigDocument.of(Json.parseObject(InputReader.text(copy))));
+            ConfigDocument stored = ConfigDocument.of(Json.parseObject(InputReader.text(copy)));
+            texts = DynamicReview.ignoredKeys(stored);
         } catch (IOException | JsonException _) {
             texts =
                     List.of(
                             "this copy of the dynamic configuration cannot be read, so it was not checked; run tamada doctor, which reads the DCS");
         }
-        return texts.stream()
-                .map(text ->
-                        new Diagnostic(
-                                Diagnostic.Severity.NOTICE,
-                                SourceLocation.of(copy.toString()),
-                                "",
-                                text))
-                .toList();
+        SourceLocation at = SourceLocation.of(copy.toString());
+        return texts.stream().map(text -> new Diagnostic(Severity.NOTICE, at, "", text)).toList();
     }
 
     private static Diagnostic downgradeIfNotCreated(
@@ -100,7 +100,7 @@ public final class NodeChecks {
                         && !file.isBlank()
                         && file.indexOf(0) < 0
                         && Files.notExists(Path.of(file));
-        return missing ? found.as(Diagnostic.Severity.NOTICE) : found;
+        return missing ? found.as(Severity.NOTICE) : found;
     }
 
     /// Returns the findings of the validation and the preflight checks.
@@ -113,7 +113,7 @@ public final class NodeChecks {
             UnaryOperator<Diagnostic> adjustSeverity) {
         List<Diagnostic> findings = new ArrayList<>(configuration.findings());
         findings.replaceAll(adjustSeverity);
-        if (findings.stream().noneMatch(found -> found.severity() == Diagnostic.Severity.REFUSED)) {
+        if (refusals(findings).isEmpty()) {
             UpgradedPrograms.notice(configuration).ifPresent(findings::add);
             Preflight preflight =
                     new Preflight(UpgradedPrograms.applied(configuration), environment);
@@ -131,9 +131,9 @@ public final class NodeChecks {
     public static List<Diagnostic> beforeStart(
             LocalConfiguration configuration, Map<String, String> environment)
             throws NodeException {
-        Optional<String> wrongUser = Preflight.wrongUser();
-        if (wrongUser.isPresent() && !configuration.isRefused()) {
-            throw new NodeException(wrongUser.get());
+        if (OwnUser.isRoot() && !configuration.isRefused()) {
+            throw new NodeException(
+                    "PostgreSQL cannot run as root; start the agent as the user that owns the data directory, for example: setpriv --reuid=postgres --regid=postgres --init-groups tamada CONFIG.yml");
         }
         List<Diagnostic> findings = findings(configuration, environment, true, found -> found);
         refuseOn(findings);
@@ -142,19 +142,19 @@ public final class NodeChecks {
     }
 
     public static void refuseOn(List<Diagnostic> findings) throws NodeException {
-        List<Diagnostic> refusals =
-                findings.stream()
-                        .filter(finding -> finding.severity() == Diagnostic.Severity.REFUSED)
-                        .toList();
-        if (!refusals.isEmpty()) {
-            String more =
-                    refusals.size() == 1
-                            ? ""
-                            : " (and "
-                                    + (refusals.size() - 1)
-                                    + " more; run tamada --validate-config to list them all)";
-            throw new NodeException(refusals.getFirst() + more);
+        List<Diagnostic> refusals = refusals(findings);
+        if (refusals.size() > 1) {
+            throw new NodeException(
+                    "%s (and %s more; run tamada --validate-config to list them all)"
+                            .formatted(refusals.getFirst(), refusals.size() - 1));
         }
+        if (refusals.size() == 1) {
+            throw new NodeException(refusals.getFirst().toString());
+        }
+    }
+
+    private static List<Diagnostic> refusals(List<Diagnostic> findings) {
+        return findings.stream().filter(found -> found.severity() == Severity.REFUSED).toList();
     }
 
     /// Validates the configuration, and also checks the DCS, the running server and the logins.
@@ -182,7 +182,7 @@ public final class NodeChecks {
 
         List<Diagnostic> ports = new Preflight(configuration, environment).checkPorts();
         // A running agent uses the ports itself.
-        if (!ports.isEmpty() && !OwnAgent.isRunning(configuration, time)) {
+        if (!ports.isEmpty() && !isAgentRunning(configuration, time)) {
             findings.addAll(ports);
         }
         DiagnosticContext context =
@@ -195,5 +195,20 @@ public final class NodeChecks {
                         RunningPostmaster.of(configuration.dataDir()).isPresent(),
                         null);
         return new DoctorReport(Doctor.examine(context, providers), redactor);
+    }
+
+    /// Whether an agent runs for this member. The first test is whether a process has the lease
+    /// file open. The REST API comes second, because `tamada doctor` is often run when a wrong
+    /// address, certificate or password makes it unusable.
+    private static boolean isAgentRunning(LocalConfiguration local, TimeSource time)
+            throws InterruptedException {
+        if (OsProcess.isOpenForWriting(RuntimeFiles.lease(local.dataDir()))) {
+            return true;
+        }
+        String url = RestSettings.of(local.document().section("restapi")).apiUrl();
+        Peer self = new Peer(local.name(), url);
+        return DiagnosticContext.of(local, time).get(self, "/patroni", OWN_AGENT_TIMEOUT)
+                        instanceof MemberRelay.Reply.Answered answer
+                && MemberIdentity.ofStatus(answer.text()).is(local.scope(), local.name());
     }
 }

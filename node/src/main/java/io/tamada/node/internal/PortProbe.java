@@ -8,8 +8,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// Checks whether a port is available by binding it briefly.
 final class PortProbe {
@@ -18,46 +18,37 @@ final class PortProbe {
 
     /// Returns an error message for each address that cannot be bound.
     static List<String> problems(HostPort address) {
-        List<String> hosts = address.isWildcard() ? List.of("") : address.hosts();
-        return hosts.stream().flatMap(host -> problem(host, address.port()).stream()).toList();
-    }
-
-    private static Optional<String> problem(String host, int port) {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.setReuseAddress(true);
-            probe.bind(
-                    host.isEmpty()
-                            ? new InetSocketAddress(port)
-                            : new InetSocketAddress(InetAddress.getByName(host), port),
-                    1);
-            return Optional.empty();
-        } catch (UnknownHostException e) {
-            return Optional.of(
-                    "cannot resolve host name '" + host + "'; specify an address of this host");
-        } catch (BindException e) {
-            return Optional.of(bindProblem(host, port, e));
-        } catch (IOException | IllegalArgumentException e) {
-            return Optional.of(
-                    "cannot listen on '" + host + "' port " + port + ": " + Errors.text(e));
+        List<String> problems = new ArrayList<>();
+        int port = address.port();
+        for (String host : address.isWildcard() ? List.of("") : address.hosts()) {
+            try (ServerSocket probe = new ServerSocket()) {
+                probe.setReuseAddress(true);
+                // Without an address, the socket binds the wildcard.
+                InetAddress ip = host.isEmpty() ? null : InetAddress.getByName(host);
+                probe.bind(new InetSocketAddress(ip, port), 1);
+            } catch (UnknownHostException _) {
+                problems.add(
+                        "cannot resolve host name '" + host + "'; specify an address of this host");
+            } catch (BindException e) {
+                problems.add(bindProblem(host, port, Errors.text(e)));
+            } catch (IOException | IllegalArgumentException e) {
+                problems.add(
+                        "cannot listen on '" + host + "' port " + port + ": " + Errors.text(e));
+            }
         }
+        return problems;
     }
 
-    private static String bindProblem(String host, int port, BindException e) {
-        String reason = Errors.text(e);
+    private static String bindProblem(String host, int port, String reason) {
         if (reason.contains("in use")) {
-            return "port "
-                    + port
-                    + " is in use; stop the process that listens on it (see ss -ltnp) or choose another port";
+            return "port %s is in use; stop the process that listens on it (see ss -ltnp) or choose another port"
+                    .formatted(port);
         }
         if (reason.contains("assign")) {
-            return "'"
-                    + host
-                    + "' is not an address of this host; specify one that `ip address` lists";
+            return "'%s' is not an address of this host; specify one that `ip address` lists"
+                    .formatted(host);
         }
-        return "cannot listen on port "
-                + port
-                + ": "
-                + reason
-                + (port < 1024 ? "; choose port 1024 or higher" : "");
+        String advice = port < 1024 ? "; choose port 1024 or higher" : "";
+        return "cannot listen on port " + port + ": " + reason + advice;
     }
 }

@@ -3,16 +3,15 @@ package io.tamada.node.internal;
 import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.configuration.keys.PostgresKeys;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.node.doctor.DataDirectoryCheck;
 import io.tamada.node.doctor.Programs;
-import io.tamada.node.doctor.ProgramsCheck;
 import io.tamada.node.pooler.PoolerSettings;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.os.OwnUser;
 import io.tamada.pg.os.ServerIdentity;
 import io.tamada.pg.os.ServerRecord;
 import io.tamada.pg.server.RunningPostmaster;
@@ -23,15 +22,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that this host can run the configuration, before anything is created or changed.
 ///
 /// Only what would certainly fail later is fatal. Each finding includes a fix.
-public final class Preflight {
+final class Preflight {
 
     private static final Duration PROGRAM_TIMEOUT = Duration.ofSeconds(5);
+
+    /// The executables without which the agent does not start. The others are needed only to create
+    /// or repair a data directory.
+    private static final List<String> ESSENTIAL = List.of("postgres", "pg_ctl", "pg_controldata");
 
     private final LocalConfiguration configuration;
     private final Programs programs;
@@ -41,7 +43,7 @@ public final class Preflight {
     /// Creates the checks for a configuration.
     ///
     /// @param environment the process environment
-    public Preflight(LocalConfiguration configuration, Map<String, String> environment) {
+    Preflight(LocalConfiguration configuration, Map<String, String> environment) {
         this.configuration = configuration;
         this.dataDir = configuration.dataDir();
         this.programs = new Programs(configuration, environment);
@@ -53,7 +55,7 @@ public final class Preflight {
         int first = findings.size();
         DataDirectoryCheck.accessProblem(dataDir)
                 .ifPresent(problem -> report(true, problem, "postgresql", "data_dir"));
-        ProgramsCheck.missingExecutables(configuration, programs).ifPresent(findings::add);
+        checkExecutables();
         checkSocketDirectories();
         if (findings.size() > first && ServerRecord.isRunning(dataDir)) {
             // These findings prevent only the next start of PostgreSQL. The running server still
@@ -68,7 +70,7 @@ public final class Preflight {
     /// Checks that the listen ports are free. A postmaster of this data directory may already use
     /// its port.
     List<Diagnostic> checkPorts() {
-        List<Diagnostic> before = List.copyOf(findings);
+        int first = findings.size();
         checkPort("restapi", "listen");
         if (!ServerRecord.isRunning(dataDir)
                 && OsProcess.workingIn(dataDir, ServerIdentity.PROGRAMS).isEmpty()
@@ -78,15 +80,7 @@ public final class Preflight {
         configuration
                 .dcsListenSetting()
                 .ifPresent(key -> checkPort(configuration.dcsSection(), key));
-        return findings.subList(before.size(), findings.size());
-    }
-
-    /// Returns an error message if this user cannot run PostgreSQL.
-    static Optional<String> wrongUser() {
-        return OwnUser.isRoot()
-                ? Optional.of(
-                        "PostgreSQL cannot run as root; start the agent as the user that owns the data directory, for example: setpriv --reuid=postgres --regid=postgres --init-groups tamada CONFIG.yml")
-                : Optional.empty();
+        return findings.subList(first, findings.size());
     }
 
     /// Lets each component validate its section, which finds errors that involve several values.
@@ -111,9 +105,23 @@ public final class Preflight {
         }
     }
 
-    /// Returns the `postgres` executable that the next start would run.
-    public Optional<Path> serverProgram() {
-        return Optional.ofNullable(programs.find("postgres"));
+    private void checkExecutables() {
+        List<String> absent =
+                new ArrayList<>(
+                        List.of("postgres", "pg_ctl", "initdb", "pg_controldata", "pg_basebackup"));
+        var useRewind = PostgresKeys.USE_PG_REWIND;
+        if (configuration.flag(useRewind.defaultValue(), useRewind.path())) {
+            absent.add("pg_rewind");
+        }
+        absent.removeIf(program -> programs.find(program) != null);
+        if (!absent.isEmpty()) {
+            String names = String.join(", ", absent.stream().map(programs::nameOf).toList());
+            String directory = programs.directory();
+            String problem =
+                    "the PostgreSQL executables %s were not found in %s; install PostgreSQL, or set bin_dir to the directory that contains them (Debian: /usr/lib/postgresql/VERSION/bin)"
+                            .formatted(names, directory.isBlank() ? "PATH" : "'" + directory + "'");
+            report(absent.stream().anyMatch(ESSENTIAL::contains), problem, "postgresql", "bin_dir");
+        }
     }
 
     /// Checks that the socket directories are writable. A new server exits immediately if it cannot
@@ -125,10 +133,7 @@ public final class Preflight {
         // The dynamic configuration of an existing cluster may have changed since bootstrap.dcs.
         boolean certain = given != null || !Files.exists(dataDir.resolve("PG_VERSION"));
         if (given == null) {
-            given =
-                    configuration
-                            .initialDynamicConfig()
-                            .at("postgresql", "parameters", "unix_socket_directories");
+            given = configuration.initialDynamicConfig().at(setting);
         }
         boolean runsInitdb = configuration.mayInitialize() && text("bootstrap", "method") == null;
         if (given == null && runsInitdb && !Files.exists(dataDir)) {
@@ -139,26 +144,23 @@ public final class Preflight {
             if (directory.isAbsolute()
                     && Files.isDirectory(directory)
                     && !Files.isWritable(directory)) {
-                report(
-                        certain,
-                        user()
-                                + " cannot write to '"
-                                + directory
-                                + "', where PostgreSQL creates its socket; specify a directory that this user can write to",
-                        setting);
+                String problem =
+                        "%s cannot write to '%s', where PostgreSQL creates its socket; specify a directory that this user can write to"
+                                .formatted(user(), directory);
+                report(certain, problem, setting);
             }
         }
     }
 
     /// Returns the compiled-in default, or null if `postgres` does not report it.
     private @Nullable String defaultSocketDirectories() {
-        Optional<Path> server = serverProgram();
-        if (server.isEmpty()) {
+        Path server = programs.find("postgres");
+        if (server == null) {
             return null;
         }
         try {
             return new CommandRunner()
-                    .run(Command.of(server.get().toString(), "--describe-config"), PROGRAM_TIMEOUT)
+                    .run(Command.of(server.toString(), "--describe-config"), PROGRAM_TIMEOUT)
                     .out()
                     .lines()
                     .map(line -> line.split("\t", -1))
@@ -177,15 +179,10 @@ public final class Preflight {
         if (directory != null && !directory.isBlank()) {
             Path path = Path.of(directory);
             if (!Files.isDirectory(path) || !Files.isWritable(path)) {
-                report(
-                        true,
-                        "'"
-                                + directory
-                                + "' is not a directory that "
-                                + user()
-                                + " can write to; create it or change its permissions",
-                        "log",
-                        "dir");
+                String problem =
+                        "'%s' is not a directory that %s can write to; create it or change its permissions"
+                                .formatted(directory, user());
+                report(true, problem, "log", "dir");
             }
         }
     }
@@ -215,11 +212,8 @@ public final class Preflight {
     ///
     /// @param fatal false for a finding that fails validation but is only a warning at startup
     private void report(boolean fatal, String text, String... path) {
-        findings.add(
-                new Diagnostic(
-                        fatal ? Diagnostic.Severity.REFUSED : Diagnostic.Severity.INVALID,
-                        configuration.locationOf(path),
-                        String.join(".", path),
-                        text));
+        var severity = fatal ? Diagnostic.Severity.REFUSED : Diagnostic.Severity.INVALID;
+        String setting = String.join(".", path);
+        findings.add(new Diagnostic(severity, configuration.locationOf(path), setting, text));
     }
 }

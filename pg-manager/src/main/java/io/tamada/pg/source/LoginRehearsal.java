@@ -78,18 +78,18 @@ public final class LoginRehearsal {
     }
 
     /// Logs in as the agent does to its own server.
-    public Connection connectAsSuperuser(ServerAddress address) throws SQLException {
-        return Sql.open(superuserAt(address));
+    public Connection connectAsSuperuser() throws SQLException {
+        return Sql.open(asSuperuser());
     }
 
     /// Whether `psql` can log in as the superuser, after [#connectAsSuperuser] has failed with the
     /// given error.
-    public boolean libpqAdmitsSuperuser(ServerAddress address, SQLException failure) {
+    public boolean libpqAdmitsSuperuser(SQLException failure) {
         if (Sql.isTimeout(failure)
                 || (Sql.isPasswordRefused(failure) && settings.superuser.password() != null)) {
             return false;
         }
-        try (RemoteSession _ = logins.openWithLibpq(superuserAt(address))) {
+        try (RemoteSession _ = logins.openWithLibpq(asSuperuser())) {
             return true;
         } catch (SQLException _) {
             return false;
@@ -98,20 +98,14 @@ public final class LoginRehearsal {
 
     /// Uses a long timeout, because the first login also loads the driver and TLS, which is slow on
     /// a busy host.
-    private Sql.Target superuserAt(ServerAddress address) {
-        Sql.Target local = logins.local();
-        return (address.equals(local.address())
-                        ? local
-                        : logins.target(address, settings.superuser, settings.database))
-                .withTimeout(TIMEOUT);
+    private Sql.Target asSuperuser() {
+        return logins.local().withTimeout(TIMEOUT);
     }
 
     /// Logs in as a standby does.
     public void tryReplicationLogin(ServerAddress address) throws SQLException {
-        var _ =
-                attempt(
-                        logins.replication(address).withTimeout(TIMEOUT),
-                        session -> session.one("IDENTIFY_SYSTEM"));
+        Sql.Target target = logins.replication(address).withTimeout(TIMEOUT);
+        var _ = attempt(target, session -> session.one("IDENTIFY_SYSTEM"));
     }
 
     /// Logs in as a standby does, and checks that the expected server has responded.
