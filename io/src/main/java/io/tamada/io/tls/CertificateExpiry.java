@@ -66,29 +66,20 @@ public final class CertificateExpiry {
 
     /// Returns an alarm for each certificate that has expired, or expires soon.
     public List<Finding> findings(Instant now) {
-        return descriptions.entrySet().stream()
-                .flatMap(entry -> finding(entry.getValue(), entry.getKey(), now).stream())
-                .toList();
-    }
-
-    private static Optional<Finding> finding(
-            String what, X509Certificate certificate, Instant now) {
-        Instant end = end(certificate);
+        List<Finding> found = new ArrayList<>();
         String remedy = "renew it, then run tamadactl reload";
-        if (now.isAfter(end)) {
-            return Optional.of(
-                    AlarmCode.CERTIFICATE_EXPIRED.finding(
-                            what
-                                    + " expired at "
-                                    + end
-                                    + ", so new connections that verify it fail",
-                            remedy));
-        }
-        Duration part =
-                Duration.between(certificate.getNotBefore().toInstant(), end)
-                        .dividedBy(LIFETIME_DIVISOR);
-        return now.plus(NOTICE).isAfter(end) && now.plus(part).isAfter(end)
-                ? Optional.of(EXPIRING.finding(what + " expires at " + end, remedy))
-                : Optional.empty();
+        descriptions.forEach((certificate, what) -> {
+            Instant end = end(certificate);
+            Duration lifetime = Duration.between(certificate.getNotBefore().toInstant(), end);
+            Duration part = lifetime.dividedBy(LIFETIME_DIVISOR);
+            if (now.isAfter(end)) {
+                String message =
+                        what + " expired at " + end + ", so new connections that verify it fail";
+                found.add(AlarmCode.CERTIFICATE_EXPIRED.finding(message, remedy));
+            } else if (now.plus(NOTICE).isAfter(end) && now.plus(part).isAfter(end)) {
+                found.add(EXPIRING.finding(what + " expires at " + end, remedy));
+            }
+        });
+        return found;
     }
 }

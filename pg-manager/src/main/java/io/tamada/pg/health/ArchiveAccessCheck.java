@@ -113,10 +113,8 @@ final class ArchiveAccessCheck implements Check<CheckedServer> {
             if (!isVerified && room >= server.data().segmentSize()) {
                 CommandResult result = server.tryRestore(command, segment);
                 isVerified = result.succeeded();
-                findings =
-                        isVerified || failedSegment == null
-                                ? List.of()
-                                : List.of(finding(segment, result));
+                boolean confirmed = !isVerified && failedSegment != null;
+                findings = confirmed ? List.of(finding(segment, result)) : List.of();
                 failedSegment = segment;
             }
         }

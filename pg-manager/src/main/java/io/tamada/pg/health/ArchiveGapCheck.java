@@ -105,10 +105,9 @@ final class ArchiveGapCheck implements Check<CheckedServer> {
             throw new IOException("no WAL segment in " + server.data().walDirectory());
         }
         Set<String> found = new TreeSet<>();
+        var switches = TimelineSwitchFiles.of(subject.history(), subject.current(), size);
         for (TimelineSwitchFiles files :
-                TimelineSwitchFiles.of(subject.history(), subject.current(), size)
-                        .reversed()
-                        .stream()
+                switches.reversed().stream()
                         .filter(files -> files.timeline() > subject.confirmed())
                         .limit(SWITCHES_MAX)
                         .toList()) {
@@ -146,18 +145,16 @@ final class ArchiveGapCheck implements Check<CheckedServer> {
 
     private Finding foreignTimelineFinding(String history) {
         return AlarmCode.FOREIGN_TIMELINE.finding(
-                "the archive has "
-                        + history
-                        + " of a server that was promoted outside the cluster, so a restore to the latest timeline fails or follows that server",
+                "the archive has %s of a server that was promoted outside the cluster, so a restore to the latest timeline fails or follows that server"
+                        .formatted(history),
                 "stop that server, then run tamadactl switchover, which moves the cluster to a higher timeline; until then, restore to timeline "
                         + subject.current().value());
     }
 
     private Finding gapFinding(String missing) {
         return AlarmCode.ARCHIVE_INCOMPLETE.finding(
-                "the archive lacks "
-                        + missing
-                        + " from before a change of roles, so a restore of an earlier backup silently ends before it",
+                "the archive lacks %s from before a change of roles, so a restore of an earlier backup silently ends before it"
+                        .formatted(missing),
                 "start the former primary, which then archives its WAL; if it is lost, take a new base backup, then run: tamadactl edit-config -s archived_timeline="
                         + subject.current().value());
     }

@@ -3,7 +3,6 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.Finding;
 import io.tamada.operations.protocol.MemberObservations;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +22,7 @@ public interface Check<F> {
     }
 
     /// Returns what is wrong now; empty if nothing is.
-    List<Finding> run(F facts)
-            throws SQLException, IOException, GeneralSecurityException, InterruptedException;
+    List<Finding> run(F facts) throws SQLException, IOException, InterruptedException;
 
     /// Returns what this instance examines. When that changes, the [CheckSchedule] discards the
     /// instance together with its findings.

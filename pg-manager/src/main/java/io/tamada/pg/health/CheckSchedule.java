@@ -10,7 +10,6 @@ import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +47,7 @@ public final class CheckSchedule<F> implements AutoCloseable {
                 return new Result(check.run(facts), null);
             } catch (SQLException e) {
                 return new Result(List.of(), Sql.problem(e));
-            } catch (IOException | GeneralSecurityException e) {
+            } catch (IOException e) {
                 return new Result(List.of(), Errors.text(e));
             }
         }
@@ -209,13 +208,12 @@ public final class CheckSchedule<F> implements AutoCloseable {
 
     /// @param errors by the name of the check
     static List<Finding> failures(Map<String, String> errors) {
-        String names = String.join(", ", errors.keySet());
+        String message = "could not check the server for " + String.join(", ", errors.keySet());
+        String remedy =
+                "see the PostgreSQL log; until the check works again, these alarms cannot be raised";
         return errors.values().stream()
                 .limit(1)
-                .map(error ->
-                        Background.CHECK_FAILED.finding(
-                                "could not check the server for " + names + ": " + error,
-                                "see the PostgreSQL log; until the check works again, these alarms cannot be raised"))
+                .map(error -> Background.CHECK_FAILED.finding(message + ": " + error, remedy))
                 .toList();
     }
 

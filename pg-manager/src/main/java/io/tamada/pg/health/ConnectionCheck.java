@@ -4,6 +4,8 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.health.FailedConnection.ConnectError;
+import io.tamada.pg.health.FailedConnection.SincePreviousAttempt;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
@@ -82,13 +84,11 @@ final class ConnectionCheck {
 
     /// Returns the current failure; null if the last attempt succeeded.
     synchronized ServerHealth.@Nullable ConnectionFailure failure() {
-        Failure known = finding;
-        return known == null
-                ? null
-                : new ServerHealth.ConnectionFailure(
-                        known.cause(),
-                        known.detail(),
-                        Duration.ofNanos(time.nanos() - known.sinceNanos()));
+        if (finding == null) {
+            return null;
+        }
+        Duration lasted = Duration.ofNanos(time.nanos() - finding.sinceNanos());
+        return new ServerHealth.ConnectionFailure(finding.cause(), finding.detail(), lasted);
     }
 
     /// Resets the check when no server should be accepting connections.
@@ -144,31 +144,23 @@ final class ConnectionCheck {
         } catch (SQLException e) {
             List<OsProcess> processes = ServerProcesses.all(postmaster);
             Sample before = lastFailure;
+            ProcessActivity activity = new ProcessActivity(processes, time.nanos());
             Sample now =
-                    new Sample(
-                            begun,
-                            processes,
-                            new ProcessActivity(processes, time.nanos()),
-                            ProcessUsage.contextSwitches(server));
+                    new Sample(begun, processes, activity, ProcessUsage.contextSwitches(server));
             lastFailure = now;
             ProcessUsage usage = ProcessUsage.of(server);
             if (Sql.isLoginTimeout(e)) {
                 connectWithoutLogin(logins.local().address());
             }
-            FailedConnection failure =
-                    new FailedConnection(
-                            ending(e),
-                            usage.isStopped(),
-                            before == null ? null : since(before, now, usage));
+            SincePreviousAttempt since = before == null ? null : since(before, now, usage);
+            FailedConnection failure = new FailedConnection(ending(e), usage.isStopped(), since);
             Cause cause = failure.cause(failure.needsTcpAttempt() && answersOverTcp());
             if (cause != null) {
-                found =
-                        new Failure(
-                                cause,
-                                usage.isStopped()
-                                        ? "the postmaster has been stopped by a signal"
-                                        : Sql.problem(e),
-                                before == null ? begun : before.attemptNanos());
+                String detail =
+                        usage.isStopped()
+                                ? "the postmaster has been stopped by a signal"
+                                : Sql.problem(e);
+                found = new Failure(cause, detail, before == null ? begun : before.attemptNanos());
             }
         } finally {
             report(server, found);
@@ -230,17 +222,15 @@ final class ConnectionCheck {
         changes.notifyListeners();
     }
 
-    private static FailedConnection.ConnectError ending(SQLException e) {
-        FailedConnection.ConnectError ending =
-                FailedConnection.ConnectError.of(String.valueOf(e.getSQLState()));
-        return ending == FailedConnection.ConnectError.REJECTED && Sql.isUnanswered(e)
-                ? FailedConnection.ConnectError.UNANSWERED
+    private static ConnectError ending(SQLException e) {
+        ConnectError ending = ConnectError.of(String.valueOf(e.getSQLState()));
+        return ending == ConnectError.REJECTED && Sql.isUnanswered(e)
+                ? ConnectError.UNANSWERED
                 : ending;
     }
 
-    private static FailedConnection.SincePreviousAttempt since(
-            Sample before, Sample now, ProcessUsage postmaster) {
-        return new FailedConnection.SincePreviousAttempt(
+    private static SincePreviousAttempt since(Sample before, Sample now, ProcessUsage postmaster) {
+        return new SincePreviousAttempt(
                 postmaster.isRunnable() || now.postmasterSwitches() != before.postmasterSwitches(),
                 // Activity does not count while a login waits for a lock, because load is then not
                 // the cause.

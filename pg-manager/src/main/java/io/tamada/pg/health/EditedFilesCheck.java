@@ -27,12 +27,9 @@ record EditedFilesCheck(Supplier<List<Path>> files) implements Check<CheckedServ
 
     @Override
     public List<Finding> run(CheckedServer server) {
-        return files.get().stream()
-                .map(file ->
-                        CODE.finding(
-                                file
-                                        + " differs from what the agent wrote, and the change will be lost",
-                                "put the change into the cluster's configuration, then run tamadactl reload to write the file again"))
-                .toList();
+        String message = " differs from what the agent wrote, and the change will be lost";
+        String remedy =
+                "put the change into the cluster's configuration, then run tamadactl reload to write the file again";
+        return files.get().stream().map(file -> CODE.finding(file + message, remedy)).toList();
     }
 }

@@ -73,10 +73,8 @@ final class LocaleCheck implements Check<CheckedServer> {
             List<String> databases = server.column(DATABASES);
             state = now;
             found.keySet().removeIf(name -> !name.equals(CLUSTER) && !databases.contains(name));
-            retry =
-                    checkDatabases(server.logins().local(), databases)
-                            ? Instant.MAX
-                            : server.now().plus(RETRY);
+            boolean complete = checkDatabases(server.logins().local(), databases);
+            retry = complete ? Instant.MAX : server.now().plus(RETRY);
             libc = found.values().stream().anyMatch(Locales::unversioned) ? libcVersion() : null;
         }
         return found.values().stream()
@@ -118,9 +116,8 @@ final class LocaleCheck implements Check<CheckedServer> {
     }
 
     private static @Nullable String libcVersion() throws InterruptedException {
-        CommandResult result =
-                new CommandRunner()
-                        .run(Command.of("getconf", "GNU_LIBC_VERSION"), Binaries.SHORT_TIMEOUT);
+        Command getconf = Command.of("getconf", "GNU_LIBC_VERSION");
+        CommandResult result = new CommandRunner().run(getconf, Binaries.SHORT_TIMEOUT);
         return result.succeeded() ? result.out().strip() : null;
     }
 

@@ -9,7 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +52,8 @@ record Locales(List<Finding> findings, boolean unversioned) {
             String consequence = "its server refuses connections to a database";
             for (String libc : List.of(row.text(1), row.text(2))) {
                 // The parameter is checked with setlocale(), as a database's locale is.
-                if (!isBuiltIn(libc)
-                        && fails(
-                                server,
-                                "SELECT set_config('lc_time', %s, true)"
-                                        .formatted(Sql.literal(libc)))) {
+                String query = "SELECT set_config('lc_time', %s, true)";
+                if (!isBuiltIn(libc) && fails(server, query.formatted(Sql.literal(libc)))) {
                     findings.add(missing(libc, consequence));
                 }
             }
@@ -67,7 +64,7 @@ record Locales(List<Finding> findings, boolean unversioned) {
             } else {
                 String query = "SELECT pg_database_collation_actual_version(%s::oid)";
                 String actual = Sql.one(server, query.formatted(row.text(0)));
-                compare("a database", locale, recorded, actual, findings);
+                difference("a database", locale, recorded, actual).ifPresent(findings::add);
             }
         }
         return new Locales(findings, unversioned);
@@ -87,7 +84,7 @@ record Locales(List<Finding> findings, boolean unversioned) {
             } else {
                 String query = "SELECT pg_collation_actual_version(%s::oid)";
                 String actual = Sql.one(database, query.formatted(row.text(0)));
-                compare("a collation", locale, recorded, actual, findings);
+                difference("a collation", locale, recorded, actual).ifPresent(findings::add);
             }
         }
         return new Locales(findings, unversioned);
@@ -121,22 +118,16 @@ record Locales(List<Finding> findings, boolean unversioned) {
                 "install the locale and run tamadactl reload CLUSTER; restart PostgreSQL if the alarm stays");
     }
 
-    private static void compare(
-            String user,
-            String locale,
-            String recorded,
-            @Nullable String actual,
-            List<Finding> findings) {
-        if (!recorded.equals(actual)) {
-            findings.add(
-                    AlarmCode.COLLATION_DIFFERS.finding(
-                            "%s was built with version %s of the locale %s, but this host has %s, so its indexes may give wrong results there"
-                                    .formatted(
-                                            user,
-                                            recorded,
-                                            locale,
-                                            Objects.requireNonNullElse(actual, "none")),
-                            "give all hosts the same C and ICU libraries; if they are new ones, rebuild the indexes on text, refresh the recorded version and run tamadactl reload CLUSTER"));
+    private static Optional<Finding> difference(
+            String user, String locale, String recorded, @Nullable String actual) {
+        if (recorded.equals(actual)) {
+            return Optional.empty();
         }
+        return Optional.of(
+                AlarmCode.COLLATION_DIFFERS.finding(
+                        "%s was built with version %s of the locale %s, but this host has %s, so its indexes may give wrong results there"
+                                .formatted(
+                                        user, recorded, locale, actual == null ? "none" : actual),
+                        "give all hosts the same C and ICU libraries; if they are new ones, rebuild the indexes on text, refresh the recorded version and run tamadactl reload CLUSTER"));
     }
 }

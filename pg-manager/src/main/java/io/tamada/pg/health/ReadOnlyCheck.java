@@ -53,21 +53,16 @@ final class ReadOnlyCheck implements Check<CheckedServer> {
         return true;
     }
 
-    /// Reports findings only on a primary. The cluster's verdict judges a standby, because it can
-    /// compare it with the primary and knows whether it could be promoted.
-    @Override
-    public List<Finding> run(CheckedServer server) throws SQLException {
-        List<Finding> found = read(server);
-        return server.isPrimary() ? found : List.of();
-    }
-
     @Override
     public void addTo(MemberObservations.Builder observations) {
         observations.readOnly = published;
     }
 
-    /// Returns findings for server-wide defaults that do not come from the member's configuration.
-    private List<Finding> read(CheckedServer server) throws SQLException {
+    /// Returns findings for server-wide defaults that do not come from the member's configuration,
+    /// and only on a primary. The cluster's verdict judges a standby, because it can compare it
+    /// with the primary and knows whether it could be promoted.
+    @Override
+    public List<Finding> run(CheckedServer server) throws SQLException {
         Set<String> scopes = new TreeSet<>();
         List<String> places = new ArrayList<>();
         String written = "";
@@ -94,11 +89,12 @@ final class ReadOnlyCheck implements Check<CheckedServer> {
             scopes.add(MemberObservations.WHOLE_SERVER);
         }
         published = List.copyOf(scopes);
+        String remedy =
+                "reset it there and run tamadactl reload CLUSTER; if it is intended, put it into postgresql.parameters instead";
         return places.stream()
-                .map(place ->
-                        AlarmCode.PRIMARY_READ_ONLY.finding(
-                                "writes fail, because " + place + " turns on " + PARAMETER,
-                                "reset it there and run tamadactl reload CLUSTER; if it is intended, put it into postgresql.parameters instead"))
+                .filter(_ -> server.isPrimary())
+                .map(place -> "writes fail, because " + place + " turns on " + PARAMETER)
+                .map(message -> AlarmCode.PRIMARY_READ_ONLY.finding(message, remedy))
                 .toList();
     }
 }

@@ -5,6 +5,7 @@ import io.tamada.ha.model.Finding;
 import io.tamada.io.file.InputReader;
 import io.tamada.io.libpq.LibpqEnvironment;
 import io.tamada.io.tls.CertificateExpiry;
+import io.tamada.io.tls.TlsManagers;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.PersistentSession;
@@ -12,6 +13,10 @@ import io.tamada.pg.sql.ServerAddress;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
@@ -21,10 +26,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
 
 /// Reports the certificates of the server and of the members' logins, and their CAs, before they
 /// expire.
 final class ServerCertificateCheck implements Check<CheckedServer> {
+
+    private static final int SSL_REQUEST = 80_877_103;
+    private static final int TIMEOUT_MILLIS = 3000;
 
     private String loaded = "";
     private List<X509Certificate> served = List.of();
@@ -36,8 +45,7 @@ final class ServerCertificateCheck implements Check<CheckedServer> {
 
     /// Connects to read the server's certificate only after a start or a reload.
     @Override
-    public List<Finding> run(CheckedServer server)
-            throws SQLException, IOException, GeneralSecurityException {
+    public List<Finding> run(CheckedServer server) throws SQLException, IOException {
         ServerSettings settings = server.settings();
         PersistentSession sql = server.sql();
         CertificateExpiry all = new CertificateExpiry();
@@ -47,7 +55,7 @@ final class ServerCertificateCheck implements Check<CheckedServer> {
         ServerAddress address = server.logins().localAddress(false);
         if (loadTime != null && !address.host().startsWith("/")) {
             if (!loadTime.equals(loaded)) {
-                served = ServedCertificate.chain(address);
+                served = servedChain(address.host(), address.firstPort());
                 loaded = loadTime;
             }
             all.addChain("the certificate that PostgreSQL presents", served);
@@ -64,6 +72,28 @@ final class ServerCertificateCheck implements Check<CheckedServer> {
         }
         authorities.forEach(file -> all.addAuthorities(file.toString(), read(file)));
         return all.findings(server.now());
+    }
+
+    /// Reads the certificate that the server presents. Between a renewal and the next reload, it
+    /// differs from the one in the file. Nothing is sent over the connection, so any certificate is
+    /// accepted.
+    private static List<X509Certificate> servedChain(String host, int port) throws IOException {
+        var sockets = TlsManagers.context(null, TlsManagers.lenient(null)).getSocketFactory();
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(host, port), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(8).putInt(8).putInt(SSL_REQUEST).array());
+            if (socket.getInputStream().read() != 'S') {
+                throw new IOException("the server does not offer TLS");
+            }
+            try (SSLSocket tls = (SSLSocket) sockets.createSocket(socket, host, port, true)) {
+                tls.startHandshake();
+                return Stream.of(tls.getSession().getPeerCertificates())
+                        .map(X509Certificate.class::cast)
+                        .toList();
+            }
+        }
     }
 
     /// Returns the files that a libpq setting names for the members' logins.

@@ -46,12 +46,10 @@ final class ServerFactsCheck implements Check<CheckedServer> {
     public List<Finding> run(CheckedServer server) throws SQLException {
         ServerSettings settings = server.settings();
         List<String> running = server.column(PRIMARY_SETTINGS);
+        String command = asPrimary(settings, "archive_command", running.get(1));
+        String library = asPrimary(settings, "archive_library", running.get(2));
         // A promotion cannot change archive_mode.
-        archives =
-                !running.get(0).equals("off")
-                        && !(asPrimary(settings, "archive_command", running.get(1))
-                                        + asPrimary(settings, "archive_library", running.get(2)))
-                                .isBlank();
+        archives = !running.get(0).equals("off") && !(command + library).isBlank();
         offersTls = Values.bool(asPrimary(settings, "ssl", running.get(3))).orElse(false);
         applyDelay = server.isPrimary() ? null : applyDelay(server);
         // These queries come last, because they can fail for a role with fewer privileges.

@@ -42,11 +42,8 @@ final class TrustRulesCheck implements Check<CheckedServer> {
         written.addAll(Objects.requireNonNullElse(config.hba(), List.of()));
         boolean found =
                 InitialRules.defaultTrustRules(files.effectiveHba(config), written).stream()
-                        .anyMatch(rule ->
-                                !"trust"
-                                        .equals(
-                                                bootstrap.authentication(
-                                                        rule.fields().getFirst())));
+                        .map(rule -> rule.fields().getFirst())
+                        .anyMatch(type -> !"trust".equals(bootstrap.authentication(type)));
         return found
                 ? List.of(
                         CODE.finding(
