@@ -106,13 +106,10 @@ final class Alarms {
             Instant now = seen.wall().truncatedTo(ChronoUnit.SECONDS);
             Instant began = before.getOrDefault(problem.code(), now);
             since.put(problem.code(), began);
+            String message = TextLimit.abbreviate(problem.message());
+            String remedy = CLUSTER.matcher(problem.remedy()).replaceAll("$1 " + cluster);
             Alarm alarm =
-                    new Alarm(
-                            problem.code().id(),
-                            problem.severity(),
-                            began,
-                            TextLimit.abbreviate(problem.message()),
-                            CLUSTER.matcher(problem.remedy()).replaceAll("$1 " + cluster));
+                    new Alarm(problem.code().id(), problem.severity(), began, message, remedy);
             alarms.add(isStandby(seen) ? alarm.onStandby() : alarm);
         }
         logNotes(alarms);

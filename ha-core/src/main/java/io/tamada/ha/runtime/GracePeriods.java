@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +55,7 @@ final class GracePeriods {
                 (!reachedDcs && now - firstCycle < START.toNanos())
                         || hasNote(all, AlarmCode.DCS_AWAITS_PARTNERS);
         count(all, now);
-        List<Finding> judged =
-                all.stream()
-                        .map(problem -> isInGrace(problem, starting) ? note(problem) : problem)
-                        .toList();
+        List<Finding> judged = asNotes(all, problem -> isInGrace(problem, starting));
         if (hasNote(judged, AlarmCode.DCS_AWAITS_PARTNERS)
                 || hasNote(judged, AlarmCode.DCS_NO_MAJORITY)) {
             dcsStarted = now;
@@ -67,14 +65,14 @@ final class GracePeriods {
         }
         // An election can begin only when the DCS works, and a commit in strict mode can end only
         // when a standby streams.
-        return judged.stream()
-                .map(problem ->
-                        (problem.equals(wait) && isRecent(dcsStarted, seen))
-                                        || (problem.code().equals(AlarmCode.COMMITS_WAITING)
-                                                && isRecent(firstStandbyCloned, seen))
-                                ? note(problem)
-                                : problem)
-                .toList();
+        boolean dcsIsNew = isRecent(dcsStarted, seen);
+        boolean standbyIsNew = isRecent(firstStandbyCloned, seen);
+        Predicate<Finding> expected =
+                problem ->
+                        (dcsIsNew && problem.equals(wait))
+                                || (standbyIsNew
+                                        && problem.code().equals(AlarmCode.COMMITS_WAITING));
+        return asNotes(judged, expected);
     }
 
     private static boolean isRecent(@Nullable Long time, Observation seen) {
@@ -84,10 +82,8 @@ final class GracePeriods {
     private static boolean isCloningFirstStandby(ClusterView view) {
         return view.sync().value().standbys().isEmpty()
                 && view.members().values().stream()
-                        .anyMatch(member ->
-                                member.state().equals(PostgresState.CREATING_REPLICA.text())
-                                        && member.alarms().stream()
-                                                .noneMatch(Alarm::disablesMember));
+                        .filter(m -> m.state().equals(PostgresState.CREATING_REPLICA.text()))
+                        .anyMatch(m -> m.alarms().stream().noneMatch(Alarm::disablesMember));
     }
 
     private void count(List<Finding> all, long now) {
@@ -113,13 +109,12 @@ final class GracePeriods {
                 && (starting || lasted.getOrDefault(problem.code(), 0L) < grace.toNanos());
     }
 
-    private static Finding note(Finding problem) {
-        return problem.as(Severity.NOTE);
+    private static List<Finding> asNotes(List<Finding> all, Predicate<Finding> which) {
+        return all.stream().map(each -> which.test(each) ? each.as(Severity.NOTE) : each).toList();
     }
 
     private static boolean hasNote(List<Finding> all, AlarmCode code) {
         return all.stream()
-                .anyMatch(problem ->
-                        problem.code().equals(code) && problem.severity() == Severity.NOTE);
+                .anyMatch(each -> each.code().equals(code) && each.severity() == Severity.NOTE);
     }
 }

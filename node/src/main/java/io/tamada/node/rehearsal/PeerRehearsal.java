@@ -12,6 +12,7 @@ import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
+import io.tamada.node.rehearsal.RouteSchedule.Circumstances;
 import io.tamada.operations.protocol.MemberObservations.Rehearsed;
 import io.tamada.operations.protocol.Rehearsal;
 import io.tamada.operations.protocol.Rehearsal.Route;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Tests the requests and logins to one other member that a failover would need. Only one thread at
@@ -94,22 +96,12 @@ final class PeerRehearsal {
         setNeeded(Route.REWIND, upstream && own.status().member().useRewind());
 
         Peer peer = new Peer(member.name(), Objects.toString(member.apiUrl(), ""));
-        attempt(
-                peer,
-                Route.STATUS,
-                new RouteSchedule.Circumstances(
-                        "",
-                        List.of(own.configuredAt(), peer),
-                        List.of(
-                                member.state(),
-                                member.role(),
-                                String.valueOf(member.replicationState()))),
-                () -> status(peer, true));
-        List<String> now =
-                List.of(
-                        accessVersion,
-                        String.valueOf(member.connUrl()),
-                        String.valueOf(report.postmasterStart()));
+        List<?> state =
+                List.of(member.state(), member.role(), String.valueOf(member.replicationState()));
+        Circumstances ofStatus = new Circumstances("", List.of(own.configuredAt(), peer), state);
+        attempt(peer, Route.STATUS, ofStatus, () -> status(peer, true));
+        String started = String.valueOf(report.postmasterStart());
+        List<String> now = List.of(accessVersion, String.valueOf(member.connUrl()), started);
         if (!now.equals(access)) {
             access = now;
             passwords.values().forEach(password -> password.changed(member.name()));
@@ -121,12 +113,9 @@ final class PeerRehearsal {
                 report.isTamada() && own.status().settings().failsafe() == FailsafeMode.QUORUM
                         ? List.of("POST", "PUT")
                         : List.of("POST");
-        attempt(
-                peer,
-                Route.FAILSAFE,
-                new RouteSchedule.Circumstances(
-                        configuredAt(), List.of(own.configuredAt(), peer, methods), List.of()),
-                () -> routes.failsafe(peer, methods));
+        List<?> settings = List.of(own.configuredAt(), peer, methods);
+        Circumstances ofFailsafe = new Circumstances(configuredAt(), settings, List.of());
+        attempt(peer, Route.FAILSAFE, ofFailsafe, () -> routes.failsafe(peer, methods));
         if (logins) {
             logIn(own, member, peer);
         }
@@ -144,11 +133,8 @@ final class PeerRehearsal {
     /// Returns the time until a route is due, if nothing changes.
     Duration untilDue() {
         long now = routes.time().nanos();
-        return Duration.ofNanos(
-                trials.values().stream()
-                        .mapToLong(trial -> trial.nanosUntilDue(now))
-                        .min()
-                        .orElse(0));
+        LongStream waits = trials.values().stream().mapToLong(trial -> trial.nanosUntilDue(now));
+        return Duration.ofNanos(waits.min().orElse(0));
     }
 
     private void setNeeded(Route route, boolean needed) {
@@ -194,24 +180,19 @@ final class PeerRehearsal {
             Route route, PeerRoutes.Login login, LocalSnapshot own, MemberStatus member, Peer peer)
             throws InterruptedException {
         RefusedPassword password = Objects.requireNonNull(passwords.get(route));
-        long passwordFile =
-                LibpqDefaults.passwordFileVersion(
-                        route == Route.REWIND
-                                ? own.logins().rewindRole()
-                                : own.logins().settings().replication);
-        Object configuration =
-                List.of(
-                        own.configuredAt(),
-                        own.postgresql().section("authentication"),
-                        passwordFile);
+        LoginRehearsal logins = own.logins();
+        var role = route == Route.REWIND ? logins.rewindRole() : logins.settings().replication;
+        long passwordFile = LibpqDefaults.passwordFileVersion(role);
+        ConfigDocument authentication = own.postgresql().section("authentication");
+        Object configuration = List.of(own.configuredAt(), authentication, passwordFile);
         PeerRoutes.Login guarded =
                 server -> password.logIn(peer.name(), configuration, () -> login.run(server));
         long hour = (routes.time().nanos() - createdNanos) / LOGIN_INTERVAL.toNanos();
         boolean cutOff =
                 own.view().leader().isHeldBy(peer.name())
                         && !report.sendsTo(own.status().member().name());
-        RouteSchedule.Circumstances circumstances =
-                new RouteSchedule.Circumstances(
+        Circumstances circumstances =
+                new Circumstances(
                         configuredAt(),
                         List.of(
                                 own.configuredAt(),
@@ -228,14 +209,12 @@ final class PeerRehearsal {
                 trial != null
                         && trial.hasSucceededIn(circumstances)
                         && report.serverVersion() >= 120_000;
-        attempt(
-                peer,
-                route,
-                circumstances,
+        Attempt check =
                 () ->
                         unchanged && PeerRoutes.acceptsConnections(member)
                                 ? Rehearsal.OK
-                                : confirmedLogin(guarded, own, member, peer));
+                                : confirmedLogin(guarded, own, member, peer);
+        attempt(peer, route, circumstances, check);
     }
 
     /// Tries a login. A failure is reported only if the server has not been stopped or promoted
@@ -275,8 +254,7 @@ final class PeerRehearsal {
                 own.status().settings().isStandbyCluster() ? Set.of() : others);
     }
 
-    private void attempt(
-            Peer peer, Route route, RouteSchedule.Circumstances circumstances, Attempt attempt)
+    private void attempt(Peer peer, Route route, Circumstances circumstances, Attempt attempt)
             throws InterruptedException {
         RouteSchedule trial = trials.get(route);
         if (trial == null || !trial.isDue(circumstances, routes.time().nanos())) {

@@ -50,11 +50,8 @@ final class RefusedPassword {
             return login.run();
         } catch (SQLException e) {
             if (Sql.isPasswordRefused(e)) {
-                refusal =
-                        new Refusal(
-                                member,
-                                PasswordRefusal.of(configuration, e, time),
-                                Deadline.after(time, MIN_RETRY_DELAY));
+                PasswordRefusal password = PasswordRefusal.of(configuration, e, time);
+                refusal = new Refusal(member, password, Deadline.after(time, MIN_RETRY_DELAY));
                 changed = false;
             }
             throw e;

@@ -12,6 +12,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
+import io.tamada.node.rehearsal.PeerRehearsal.LocalSnapshot;
 import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.operations.protocol.MemberObservations.Rehearsed;
 import io.tamada.operations.protocol.Rehearsal;
@@ -20,6 +21,7 @@ import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,7 +51,7 @@ public final class Rehearsals implements AutoCloseable {
     private final HaNode node;
     private final Function<ClusterSettings, ConfigDocument> postgresql;
     private final PeerRoutes routes;
-    private final Map<Route, RefusedPassword> passwords;
+    private final Map<Route, RefusedPassword> passwords = new EnumMap<>(Route.class);
 
     private final Map<MemberName, PeerRehearsal> peers = new ConcurrentHashMap<>();
     private final ExecutorService threads =
@@ -68,13 +70,8 @@ public final class Rehearsals implements AutoCloseable {
         this.node = node;
         this.postgresql = postgresql;
         routes = new PeerRoutes(relay, node.time());
-        passwords =
-                Map.of(
-                        Route.REPLICATION,
-                        new RefusedPassword(node.time()),
-                        Route.REWIND,
-                        new RefusedPassword(node.time()));
-
+        passwords.put(Route.REPLICATION, new RefusedPassword(node.time()));
+        passwords.put(Route.REWIND, new RefusedPassword(node.time()));
         configuredAt = node.time().wall();
     }
 
@@ -122,11 +119,9 @@ public final class Rehearsals implements AutoCloseable {
                         whileMember(name, rehearsal);
                     } catch (RuntimeException e) {
                         if (!threads.isShutdown()) {
-                            LOG.log(
-                                    System.Logger.Level.WARNING,
-                                    "Could not check the connections that a failover needs to "
-                                            + name,
-                                    e);
+                            String message =
+                                    "Could not check the connections that a failover needs to ";
+                            LOG.log(System.Logger.Level.WARNING, message + name, e);
                             Thread.sleep(AFTER_ERROR);
                         }
                     }
@@ -137,7 +132,7 @@ public final class Rehearsals implements AutoCloseable {
 
     private void whileMember(MemberName name, PeerRehearsal rehearsal) throws InterruptedException {
         Deadline loginsAllowedAt = Deadline.after(node.time(), Duration.ZERO);
-        PeerRehearsal.LocalSnapshot before = null;
+        LocalSnapshot before = null;
         while (true) {
             CountDownLatch change = nextChange.get();
             HaStatus status = node.status();
@@ -158,29 +153,25 @@ public final class Rehearsals implements AutoCloseable {
         }
     }
 
-    private static boolean hasSameSettings(PeerRehearsal.LocalSnapshot before, HaStatus status) {
+    private static boolean hasSameSettings(LocalSnapshot before, HaStatus status) {
         return before.status().settings().document().equals(status.settings().document());
     }
 
     /// Returns the current snapshot of this member. The settings are parsed again only if they have
     /// changed.
-    private PeerRehearsal.LocalSnapshot snapshot(
-            HaStatus status, ClusterView view, PeerRehearsal.@Nullable LocalSnapshot before) {
+    private LocalSnapshot snapshot(
+            HaStatus status, ClusterView view, @Nullable LocalSnapshot before) {
         Instant configured = configuredAt;
         if (before != null
                 && before.configuredAt().equals(configured)
                 && hasSameSettings(before, status)
                 && Objects.equals(before.status().systemId(), status.systemId())) {
-            return new PeerRehearsal.LocalSnapshot(
+            return new LocalSnapshot(
                     status, view, configured, before.postgresql(), before.logins());
         }
         ConfigDocument section = postgresql.apply(status.settings());
-        return new PeerRehearsal.LocalSnapshot(
-                status,
-                view,
-                configured,
-                section,
-                new LoginRehearsal(status.scope(), status.member().name(), section));
+        LoginRehearsal logins = new LoginRehearsal(status.scope(), status.member().name(), section);
+        return new LocalSnapshot(status, view, configured, section, logins);
     }
 
     /// Records a reload, after which this member and the others test every route again.

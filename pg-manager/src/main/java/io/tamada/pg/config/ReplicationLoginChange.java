@@ -143,10 +143,8 @@ final class ReplicationLoginChange {
     /// streaming.
     private boolean isStreaming() {
         try {
-            return "1"
-                    .equals(
-                            sql.one(
-                                    "SELECT count(*) FROM pg_stat_wal_receiver WHERE status = 'streaming'"));
+            String query = "SELECT count(*) FROM pg_stat_wal_receiver WHERE status = 'streaming'";
+            return "1".equals(sql.one(query));
         } catch (SQLException _) {
             return server.isReady();
         }

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -42,24 +41,24 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
     /// Checks only the free space, which shrinks when WAL is saved.
     static Optional<Finding> findLackOfSpace(
             DataDirectory data, RewindSource source, ServerAddress address) {
-        return withSession(
-                data, source, address, checks -> RepairCheck.first(REPAIR, checks::checkFreeSpace));
+        return withSession(data, source, address, RewindObstacles::checkFreeSpace);
+    }
+
+    private interface Checks {
+        Optional<Finding> run(RewindObstacles obstacles) throws IOException, SQLException;
     }
 
     private static Optional<Finding> withSession(
-            DataDirectory data,
-            RewindSource source,
-            ServerAddress address,
-            Function<RewindObstacles, Optional<Finding>> checks) {
-        return RepairCheck.first(
-                REPAIR,
+            DataDirectory data, RewindSource source, ServerAddress address, Checks checks) {
+        RepairCheck inSession =
                 () -> {
                     try (RemoteSession session =
                             source.asRewind(address, SourceDataDirectory.TIMEOUT)) {
-                        return checks.apply(
+                        return checks.run(
                                 new RewindObstacles(data, new SourceDataDirectory(session)));
                     }
-                });
+                };
+        return RepairCheck.first(REPAIR, inSession);
     }
 
     private Optional<Finding> checkAll() {
@@ -85,9 +84,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
             String name = data.nameOf(target);
             if (name != null && !hasSameEntries(name)) {
                 return obstacle(
-                        "pg_rewind would damage "
-                                + target
-                                + ", because it is inside the data directory",
+                        "pg_rewind would damage %s, because it is inside the data directory"
+                                .formatted(target),
                         "move it elsewhere, and change its link");
             }
         }
@@ -97,6 +95,7 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
     /// Whether the source has the same entries in this directory. A plain file that only the source
     /// has does no harm.
     private boolean hasSameEntries(String directory) throws IOException, SQLException {
+        String neverCopied = ".*/(" + DataDirectory.NEVER_COPIED + ")";
         try (Stream<Path> tree = Files.walk(data.file(directory))) {
             Iterator<List<String>> batches =
                     tree.map(path -> data.root().relativize(path).toString())
@@ -105,9 +104,7 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
             while (batches.hasNext()) {
                 List<String> names = batches.next();
                 if (source.firstMissing(names) != null
-                        || names.stream()
-                                .anyMatch(name ->
-                                        name.matches(".*/(" + DataDirectory.NEVER_COPIED + ")"))) {
+                        || names.stream().anyMatch(name -> name.matches(neverCopied))) {
                     return false;
                 }
             }
@@ -130,9 +127,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
         String version = "PG_" + data.version().majorText() + "_";
         for (Map.Entry<String, String> tablespace : source.tablespaces().entrySet()) {
             Path location = Path.of(tablespace.getValue());
-            if (Files.exists(
-                    data.file("pg_tblspc").resolve(tablespace.getKey()),
-                    LinkOption.NOFOLLOW_LINKS)) {
+            Path link = data.file("pg_tblspc").resolve(tablespace.getKey());
+            if (Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
                 continue;
             }
             String problem = "the source has a new tablespace in " + location;
@@ -154,6 +150,7 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
     /// to [ReadOnlyFiles].
     private Optional<Finding> checkTargetFiles() throws IOException, SQLException {
         for (UnusualFile file : UnusualFile.in(data)) {
+            String directory = file.name().replaceFirst("/[^/]*$", "");
             String problem =
                     switch (file.trait()) {
                         case LINK ->
@@ -165,9 +162,7 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
                                         ? "is not writable, and differs from the source's"
                                         : null;
                         case SPECIAL ->
-                                file.name().contains("/")
-                                                && !source.has(
-                                                        file.name().replaceFirst("/[^/]*$", ""))
+                                file.name().contains("/") && !source.has(directory)
                                         ? "is a special file in a directory that the source lacks"
                                         : null;
                         case UNREADABLE, LOCKED -> null;
@@ -181,9 +176,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
         for (Path point : Mounts.below(data.root())) {
             if (!source.has(data.root().relativize(point).toString())) {
                 return obstacle(
-                        "pg_rewind cannot remove the mount point "
-                                + point
-                                + ", which the source lacks",
+                        "pg_rewind cannot remove the mount point %s, which the source lacks"
+                                .formatted(point),
                         "unmount it");
             }
         }
@@ -216,9 +210,8 @@ record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
             // In most cases the WAL fits, and the table files need not be measured.
             return Optional.empty();
         }
-        long lacking =
-                Mounts.missingBytes(
-                        wal, RepairSpace.on(wal, data, source).leastForRewind(otherFiles()));
+        long needed = RepairSpace.on(wal, data, source).leastForRewind(otherFiles());
+        long lacking = Mounts.missingBytes(wal, needed);
         if (lacking <= 0) {
             return Optional.empty();
         }

@@ -128,9 +128,8 @@ public final class SourceCheck {
     }
 
     private static Optional<Finding> notReady(ServerAddress source, String why) {
-        return Optional.of(
-                ServerAlarms.REWIND_FAILED.finding(
-                        "the source " + source.urlForm() + " " + why, ""));
+        String message = "the source " + source.urlForm() + " " + why;
+        return Optional.of(ServerAlarms.REWIND_FAILED.finding(message, ""));
     }
 
     /// A replication connection accepts `SHOW` since PostgreSQL 10. If the result is ambiguous,

@@ -59,18 +59,16 @@ public record SourceDataDirectory(RemoteSession session) {
 
     /// Returns null if the source has all these paths.
     public @Nullable String firstMissing(Collection<String> names) throws SQLException {
+        String literals = names.stream().map(Sql::literal).collect(Collectors.joining(", "));
         return session.one(
-                "SELECT min(name) FROM unnest(%s) name, pg_stat_file(name, true) WHERE size IS NULL"
-                        .formatted(array(names)));
+                "SELECT min(name) FROM unnest(ARRAY[%s]::text[]) name, pg_stat_file(name, true) WHERE size IS NULL"
+                        .formatted(literals));
     }
 
     /// Returns the entries of a directory; none if it is missing.
     public List<String> entries(String directory) throws SQLException {
-        return session
-                .rows("SELECT pg_ls_dir(%s, true, false)".formatted(Sql.literal(directory)))
-                .stream()
-                .map(row -> row.text(0))
-                .toList();
+        String query = "SELECT pg_ls_dir(%s, true, false)".formatted(Sql.literal(directory));
+        return session.rows(query).stream().map(row -> row.text(0)).toList();
     }
 
     /// Opens each file that is not empty, except for the tables. Opening a named pipe would block.
@@ -114,11 +112,5 @@ public record SourceDataDirectory(RemoteSession session) {
                          WHERE NOT unlogged\
                         """);
         return bytes == null ? 0 : Long.parseLong(bytes);
-    }
-
-    private static String array(Collection<String> texts) {
-        return texts.stream()
-                .map(Sql::literal)
-                .collect(Collectors.joining(", ", "ARRAY[", "]::text[]"));
     }
 }
