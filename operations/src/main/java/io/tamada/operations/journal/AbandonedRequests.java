@@ -33,12 +33,8 @@ public final class AbandonedRequests {
     /// Returns why a request that was made at this time was given up; null if no record says.
     public static @Nullable String reason(List<JournalRecord> records, Instant requested) {
         Instant earliest = requested.minus(JournalSummary.CLOCK_SKEW);
-        return in(records.stream().filter(r -> r.at().isAfter(earliest)).toList())
-                .reversed()
-                .stream()
-                .map(change -> change.summary().reason())
-                .findFirst()
-                .orElse(null);
+        var recent = in(records.stream().filter(r -> r.at().isAfter(earliest)).toList());
+        return recent.isEmpty() ? null : recent.getLast().summary().reason();
     }
 
     private static String reason(JournalRecord record) {

@@ -34,7 +34,7 @@ public record JournalSummary(
     /// The tolerance for comparing the timestamps of different hosts.
     static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
 
-    static final String NOT_RECORDED = "the reason is not in the available journals";
+    private static final String NOT_RECORDED = "the reason is not in the available journals";
 
     static final Set<Rule> LEADING =
             Set.of(
@@ -50,6 +50,11 @@ public record JournalSummary(
 
     /// The rules that end a switchover or failover without a new leader.
     private static final Set<Rule> ABANDONING = Set.of(Rule.CLEAR_REQUEST, Rule.GO_ON_LEADING);
+
+    /// A change that no available journal explains.
+    static JournalSummary unexplained(@Nullable Instant since, @Nullable String former) {
+        return new JournalSummary(since, former, ChangeKind.UNKNOWN, NOT_RECORDED, List.of());
+    }
 
     /// @param records of all members, oldest first
     public static JournalSummary of(ClusterView view, List<JournalRecord> records) {
@@ -103,31 +108,21 @@ public record JournalSummary(
             StepDown cause = StepDown.in(lastTerm(records, Instant.MAX));
             return cause == null
                     ? new JournalSummary(null, null, ChangeKind.UNKNOWN, "", List.of())
-                    : new JournalSummary(
-                            null,
-                            cause.decision().member(),
-                            cause.kind(),
-                            cause.phrase(),
-                            List.of(cause.decision()));
+                    : cause.summary(null);
         }
         List<JournalRecord> own = records.stream().filter(r -> r.member().equals(leader)).toList();
         List<JournalRecord> term =
                 own.subList(last(own, r -> r.isAnyOf(FOLLOWING)) + 1, own.size());
         int acquired = last(term, r -> r.isAnyOf(ACQUIRING));
         if (acquired < 0) {
+            String retaken = "acquired the leader key without a promotion";
             return term.stream()
                     .filter(r -> r.isAnyOf(RETAKING))
                     .findFirst()
                     .map(r ->
                             new JournalSummary(
-                                    r.at(),
-                                    null,
-                                    ChangeKind.UNKNOWN,
-                                    "acquired the leader key without a promotion",
-                                    List.of(r)))
-                    .orElse(
-                            new JournalSummary(
-                                    null, null, ChangeKind.UNKNOWN, NOT_RECORDED, List.of()));
+                                    r.at(), null, ChangeKind.UNKNOWN, retaken, List.of(r)))
+                    .orElse(unexplained(null, null));
         }
         JournalRecord start = term.get(acquired);
         return start.is(Rule.BOOTSTRAP_LEAD)
@@ -209,13 +204,10 @@ public record JournalSummary(
     private static List<JournalRecord> previousTerm(
             List<JournalRecord> records, JournalRecord election, @Nullable String named) {
         Instant until = election.at().plus(CLOCK_SKEW);
+        Predicate<JournalRecord> own = r -> r.member().equals(election.member());
         List<JournalRecord> earlier =
                 records.stream()
-                        .filter(r ->
-                                r.at().isBefore(
-                                                r.member().equals(election.member())
-                                                        ? election.at()
-                                                        : until))
+                        .filter(r -> r.at().isBefore(own.test(r) ? election.at() : until))
                         .toList();
         if (named != null && earlier.stream().noneMatch(r -> r.member().equals(named))) {
             return List.of();

@@ -115,13 +115,8 @@ public final class LeaderChanges {
                 while (end < own.size() && !own.get(end).isAnyOf(ACQUIRING)) {
                     end++;
                 }
-                terms.add(
-                        new Term(
-                                record.member(),
-                                record.at(),
-                                own.subList(from, end),
-                                i - from,
-                                null));
+                List<JournalRecord> term = own.subList(from, end);
+                terms.add(new Term(record.member(), record.at(), term, i - from, null));
             }
         }
     }
@@ -180,19 +175,7 @@ public final class LeaderChanges {
         StepDown cause =
                 StepDown.in(JournalSummary.lastTermOf(former, earlier, begunBy, Instant.MIN));
         JournalSummary summary =
-                cause == null
-                        ? new JournalSummary(
-                                since,
-                                former,
-                                ChangeKind.UNKNOWN,
-                                JournalSummary.NOT_RECORDED,
-                                List.of())
-                        : new JournalSummary(
-                                since,
-                                former,
-                                cause.kind(),
-                                cause.phrase(),
-                                List.of(cause.decision()));
+                cause == null ? JournalSummary.unexplained(since, former) : cause.summary(since);
         return change(leader, summary, published);
     }
 
@@ -234,13 +217,7 @@ public final class LeaderChanges {
                 changes.set(
                         next, new Change(change.leader(), change.summary(), line, change.steps()));
             } else {
-                JournalSummary unknown =
-                        new JournalSummary(
-                                time(line),
-                                null,
-                                ChangeKind.UNKNOWN,
-                                JournalSummary.NOT_RECORDED,
-                                List.of());
+                JournalSummary unknown = JournalSummary.unexplained(time(line), null);
                 changes.add(next, new Change(line.newLeader(), unknown, line, List.of()));
             }
         }

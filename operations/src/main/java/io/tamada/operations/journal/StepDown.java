@@ -1,6 +1,7 @@
 package io.tamada.operations.journal;
 
 import io.tamada.ha.policy.Rule;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,11 @@ record StepDown(JournalRecord decision, ChangeKind kind, String phrase) {
 
     private static StepDownCause failure(String phrase, Rule... rules) {
         return new StepDownCause(ChangeKind.FAILOVER, phrase, Set.of(rules));
+    }
+
+    /// Explains the next term, or the lack of a leader, by this step-down.
+    JournalSummary summary(@Nullable Instant since) {
+        return new JournalSummary(since, decision.member(), kind, phrase, List.of(decision));
     }
 
     /// Finds the first step-down in the records; null if there is none. The first is the cause, and

@@ -24,33 +24,21 @@ public final class ClusterPlans {
                         "failover_disabled",
                         "Automatic failover is disabled until you resume. A failed primary is not restarted or replaced."));
         if (hasScheduledSwitchover(view)) {
-            costs.addAll(
-                    pendingRequest(
-                            view,
-                            WARNING,
-                            "suspends_request",
-                            "The %s does not take place during a pause."));
+            String suspended = "The %s does not take place during a pause.";
+            costs.addAll(pendingRequest(view, WARNING, "suspends_request", suspended));
         }
         return new Plan.Ready(List.of(), costs);
     }
 
     public static Plan resume() {
         return new Plan.Ready(
-                List.of(),
-                List.of(
-                        new Consequence(
-                                INFO, "failover_enabled", "Automatic failover is enabled again.")));
+                new Consequence(INFO, "failover_enabled", "Automatic failover is enabled again."));
     }
 
     public static Plan cancelSwitchover(ClusterView view) {
+        String removed = "This removes the %s. The leader does not change.";
         return hasScheduledSwitchover(view)
-                ? new Plan.Ready(
-                        List.of(),
-                        pendingRequest(
-                                view,
-                                INFO,
-                                "removes_request",
-                                "This removes the %s. The leader does not change."))
+                ? new Plan.Ready(List.of(), pendingRequest(view, INFO, "removes_request", removed))
                 : new Plan.Refused(ErrorCode.NOTHING_TO_DO, "No switchover is scheduled.");
     }
 

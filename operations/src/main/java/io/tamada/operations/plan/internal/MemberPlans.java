@@ -44,7 +44,8 @@ public final class MemberPlans {
     /// Plans restarts in place, one at a time.
     public static Plan restart(HealthFacts facts, List<String> names, boolean scheduled) {
         Plan refused = refusalOfRestart(facts.settings(), scheduled);
-        return refused != null ? refused : new MemberPlans(facts).restart(names);
+        MemberPlans plan = new MemberPlans(facts);
+        return refused != null ? refused : plan.forMembers(names, plan::restart);
     }
 
     /// Checks a restart without asking any member. Returns null if it is possible.
@@ -59,16 +60,16 @@ public final class MemberPlans {
 
     /// Plans clones that run at the same time.
     public static Plan reinitialize(HealthFacts facts, List<String> names) {
-        return new MemberPlans(facts).reinitialize(names);
+        MemberPlans plan = new MemberPlans(facts);
+        return plan.forMembers(names, plan::reinitialize);
     }
 
     public static Plan cancelRestart(HealthFacts facts, String name) {
         MemberPlans plan = new MemberPlans(facts);
-        return plan.planForMembers(
-                List.of(name), members -> plan.cancelRestart(members.getFirst()));
+        return plan.forMembers(List.of(name), members -> plan.cancelRestart(members.getFirst()));
     }
 
-    private Plan planForMembers(List<String> names, Function<List<MemberStatus>, Plan> plan) {
+    private Plan forMembers(List<String> names, Function<List<MemberStatus>, Plan> plan) {
         List<MemberStatus> members =
                 view.members().values().stream()
                         .filter(m -> names.contains(m.name().value()))
@@ -82,15 +83,9 @@ public final class MemberPlans {
         return plan.apply(members);
     }
 
-    private Plan restart(List<String> names) {
-        return planForMembers(
-                names,
-                members -> {
-                    for (MemberStatus member : members) {
-                        restart(member, members.size() == 1);
-                    }
-                    return new Plan.Ready(steps, costs);
-                });
+    private Plan restart(List<MemberStatus> members) {
+        members.forEach(member -> restart(member, members.size() == 1));
+        return new Plan.Ready(steps, costs);
     }
 
     /// @param alone whether it is the only member to restart; several restart in the right order
@@ -131,31 +126,25 @@ public final class MemberPlans {
         }
         String message = "This removes the scheduled restart. PostgreSQL keeps running.";
         return new Plan.Ready(
-                List.of(),
-                List.of(new Consequence(INFO, "removes_restart", message, false, scheduled.at())));
+                new Consequence(INFO, "removes_restart", message, false, scheduled.at()));
     }
 
-    private Plan reinitialize(List<String> names) {
-        return planForMembers(
-                names,
-                members -> {
-                    for (MemberStatus member : members) {
-                        MemberName name = member.name();
-                        if (view.leader().isHeldBy(name)) {
-                            return new Plan.Refused(
-                                    ErrorCode.IS_LEADER,
-                                    name + " is the leader, and cannot be reinitialized.");
-                        }
-                        steps.add("Clone %s again.".formatted(name));
-                        add(
-                                WARNING,
-                                "data_replaced",
-                                "The data directory of %s is replaced with a clone of another member."
-                                        .formatted(name));
-                    }
-                    addAbsenceConsequences(members, "until the clone is done");
-                    return new Plan.Ready(steps, costs);
-                });
+    private Plan reinitialize(List<MemberStatus> members) {
+        for (MemberStatus member : members) {
+            MemberName name = member.name();
+            if (view.leader().isHeldBy(name)) {
+                return new Plan.Refused(
+                        ErrorCode.IS_LEADER, name + " is the leader, and cannot be reinitialized.");
+            }
+            steps.add("Clone %s again.".formatted(name));
+            add(
+                    WARNING,
+                    "data_replaced",
+                    "The data directory of %s is replaced with a clone of another member."
+                            .formatted(name));
+        }
+        addAbsenceConsequences(members, "until the clone is done");
+        return new Plan.Ready(steps, costs);
     }
 
     /// Adds the consequences of these standbys being unavailable.

@@ -46,6 +46,11 @@ public sealed interface Plan {
             this(steps, consequences, consequences.stream().map(Consequence::toString).toList());
         }
 
+        /// Creates a plan without steps.
+        public Ready(Consequence only) {
+            this(List.of(), List.of(only));
+        }
+
         /// Returns the basis as one word, which a caller sends back with its confirmation.
         public String token() {
             return basis.stream().map(Ready::digest).collect(Collectors.joining("-"));

@@ -95,10 +95,7 @@ public record RemovalPlan(
             case Refuse(ErrorCode code, String message) -> new Plan.Refused(code, message);
             case ReleaseSlots _ ->
                     new Plan.Ready(
-                            List.of(),
-                            List.of(
-                                    new Consequence(
-                                            Consequence.Severity.WARNING, "slots_dropped", slots)));
+                            new Consequence(Consequence.Severity.WARNING, "slots_dropped", slots));
             default ->
                     new Plan.Refused(
                             ErrorCode.NOTHING_TO_DO, "No member named " + name + " is missing");
