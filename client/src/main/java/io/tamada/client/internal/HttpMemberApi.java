@@ -14,7 +14,6 @@ import io.tamada.operations.health.HealthFacts;
 import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.operations.protocol.MemberIdentity;
 import io.tamada.operations.protocol.MemberLogin;
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
@@ -46,15 +45,43 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     private static final Set<String> CLUSTER_WIDE_PATHS =
             Set.of("config", "switchover", "failover");
 
-    private final RestAccess access;
     private final @Nullable LocalMember local;
     private final MemberLogin login;
     private final InputNames names;
     private final ProgressListener progress;
     private final TimeSource time;
-    private final Duration connectTimeout;
     private final MemberHttpClients lines;
     private volatile boolean closed;
+
+    /// One request to a member, with the parameters of [MemberApi#call].
+    ///
+    /// @param recipient the agent that the request is meant for
+    private record Call(
+            MemberIdentity recipient,
+            MemberStatus member,
+            String method,
+            @Nullable String path,
+            @Nullable Object body,
+            Duration timeout) {
+
+        HttpRequest request(URI base) {
+            HttpRequest.Builder builder =
+                    HttpRequest.newBuilder(path == null ? base : base.resolve("/" + path))
+                            .header("User-Agent", "tamadactl")
+                            .header(MemberIdentity.HEADER, recipient.header());
+            if (body == null) {
+                return builder.method(method, BodyPublishers.noBody()).build();
+            }
+            return builder.header("Content-Type", "application/json")
+                    .method(method, BodyPublishers.ofString(Json.spaced(body)))
+                    .build();
+        }
+
+        /// The timeout of a read that comes before the request itself.
+        Duration shortTimeout() {
+            return timeout.compareTo(SHORT) > 0 ? SHORT : timeout;
+        }
+    }
 
     /// @param lines not closed with this object, because other clients may share them
     public HttpMemberApi(
@@ -64,13 +91,12 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             ProgressListener progress,
             TimeSource time) {
         this.lines = lines;
-        this.access = lines.access();
+        RestAccess access = lines.access();
         this.local = local;
         this.login = new MemberLogin(access.credentials(), !access.insecure());
         this.names = names;
         this.progress = progress;
         this.time = time;
-        this.connectTimeout = lines.connectTimeout();
     }
 
     /// Reads the certificates now, and not at the first request.
@@ -87,11 +113,6 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         return lines.published();
     }
 
-    private HttpLine localClient() {
-        HttpLine _ = client();
-        return lines.local();
-    }
-
     @Override
     public RestReply call(
             MemberStatus member,
@@ -99,21 +120,22 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             @Nullable String path,
             @Nullable Object body,
             Duration timeout) {
-        return call(
-                MemberIdentity.UNKNOWN.named(member.name()), member, method, path, body, timeout);
+        MemberIdentity named = MemberIdentity.UNKNOWN.named(member.name());
+        return call(new Call(named, member, method, path, body, timeout));
     }
 
     @Override
     public MemberApi among(String scope) {
+        MemberIdentity anyMember = MemberIdentity.ofCluster(scope, null);
         return (member, method, path, body, timeout) ->
-                call(MemberIdentity.ofCluster(scope, null), member, method, path, body, timeout);
+                call(new Call(anyMember, member, method, path, body, timeout));
     }
 
     @Override
     public MemberApi within(ClusterDcs cluster) {
         return (member, method, path, body, timeout) -> {
             MemberIdentity wanted = cluster.identity(member);
-            RestReply reply = call(wanted, member, method, path, body, timeout);
+            RestReply reply = call(new Call(wanted, member, method, path, body, timeout));
             if (reply.statusOrZero() == 403
                     && path != null
                     && CLUSTER_WIDE_PATHS.contains(path)
@@ -122,9 +144,8 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                 // member's host, and denies it. Send it to the local member instead.
                 MemberIdentity anyMember =
                         new MemberIdentity(wanted.scope(), "", wanted.systemId());
-                reply =
-                        Objects.requireNonNullElse(
-                                callLocally(anyMember, member, method, path, body, timeout), reply);
+                Call redirected = new Call(anyMember, member, method, path, body, timeout);
+                reply = Objects.requireNonNullElse(callLocally(redirected), reply);
             }
             return isFromAnother(reply, wanted)
                     ? new RestReply.Unreachable(wanted.misdirectedMessage())
@@ -141,13 +162,8 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                         || MemberIdentity.ofStatus(body).contradicts(wanted.withoutSystemId()));
     }
 
-    private RestReply call(
-            MemberIdentity recipient,
-            MemberStatus member,
-            String method,
-            @Nullable String path,
-            @Nullable Object body,
-            Duration timeout) {
+    private RestReply call(Call call) {
+        MemberStatus member = call.member();
         String url = member.apiUrl();
         if (url == null) {
             return new RestReply.Unreachable(
@@ -156,27 +172,18 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         HttpRequest request;
         try {
             URI published = URI.create(url);
-            RestReply reply =
+            boolean isLocal =
                     local != null
-                                    && local.publishes(published)
-                                    && path != null
-                                    && !STATUS_PATHS.contains(path)
-                            ? callLocally(recipient, member, method, path, body, timeout)
-                            : null;
+                            && local.publishes(published)
+                            && call.path() != null
+                            && !STATUS_PATHS.contains(call.path());
+            RestReply reply = isLocal ? callLocally(call) : null;
             if (reply != null) {
                 return reply;
             }
-            request =
-                    request(
-                            recipient,
-                            UrlHost.forHttpClient(published, connectTimeout),
-                            method,
-                            path,
-                            body);
+            request = call.request(UrlHost.forHttpClient(published, lines.connectTimeout()));
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new RestReply.Unreachable(
-                    "interrupted before " + member.name() + " was contacted");
+            return interruptedBefore(member);
         } catch (UnresolvedAddressException e) {
             return new RestReply.Unreachable(
                     "could not resolve the REST API address of %s: %s"
@@ -186,63 +193,48 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                     "%s has published an invalid REST API address: %s"
                             .formatted(member.name(), url));
         }
-        return exchange(client(), request, recipient, member, timeout);
+        return exchange(client(), request, call);
+    }
+
+    private static RestReply interruptedBefore(MemberStatus member) {
+        Thread.currentThread().interrupt();
+        return new RestReply.Unreachable("interrupted before " + member.name() + " was contacted");
     }
 
     /// Sends a request to `restapi.listen`. The configuration may be a copy from another host, so
     /// the server must first confirm that it is the recipient.
     ///
     /// @return null if the recipient does not listen there; the request has then not been sent
-    private @Nullable RestReply callLocally(
-            MemberIdentity recipient,
-            MemberStatus member,
-            String method,
-            String path,
-            @Nullable Object body,
-            Duration timeout) {
+    private @Nullable RestReply callLocally(Call call) {
+        MemberStatus member = call.member();
         try {
             String scheme = String.valueOf(member.apiUrl()).startsWith("https:") ? "https" : "http";
-            URI url = local == null ? null : local.url(scheme, connectTimeout);
+            URI url = local == null ? null : local.url(scheme, lines.connectTimeout());
             if (url == null) {
                 return null;
             }
-            HttpRequest question = request(recipient, url, "GET", "liveness", null);
+            HttpLine _ = client();
+            Call question =
+                    new Call(
+                            call.recipient(), member, "GET", "liveness", null, call.shortTimeout());
             HttpResponse<String> answer =
-                    send(
-                            localClient(),
-                            question,
-                            member,
-                            timeout.compareTo(SHORT) > 0 ? SHORT : timeout,
-                            true);
-            return MemberLogin.confirms(answer, recipient)
-                    ? exchange(
-                            localClient(),
-                            request(recipient, url, method, path, body),
-                            recipient,
-                            member,
-                            timeout)
+                    send(lines.local(), question.request(url), member, question.timeout(), true);
+            return MemberLogin.confirms(answer, call.recipient())
+                    ? exchange(lines.local(), call.request(url), call)
                     : null;
         } catch (NoAnswer e) {
             return Thread.currentThread().isInterrupted()
                     ? new RestReply.Unreachable(e.reply.details())
                     : null;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new RestReply.Unreachable(
-                    "interrupted before " + member.name() + " was contacted");
+            return interruptedBefore(member);
         }
     }
 
-    private RestReply exchange(
-            HttpLine http,
-            HttpRequest request,
-            MemberIdentity recipient,
-            MemberStatus member,
-            Duration timeout) {
+    private RestReply exchange(HttpLine http, HttpRequest request, Call call) {
         try {
             HttpResponse<String> response =
-                    login.send(request, recipient, line(http, request, member, timeout), List.of())
-                            .join();
+                    login.send(request, call.recipient(), line(http, call), List.of()).join();
             return new RestReply.Answered(
                     response.statusCode(),
                     response.body().strip(),
@@ -261,14 +253,13 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     /// Returns a blocking transport for [MemberLogin]. The login may send a GET before a command;
     /// if that GET fails, the member is reported as unreachable, because the command has not been
     /// sent.
-    private MemberLogin.RequestSender line(
-            HttpLine http, HttpRequest request, MemberStatus member, Duration timeout) {
+    private MemberLogin.RequestSender line(HttpLine http, Call call) {
         return each -> {
-            boolean before = !each.method().equals(request.method());
-            Duration limit = before && timeout.compareTo(SHORT) > 0 ? SHORT : timeout;
+            boolean before = !each.method().equals(call.method());
+            Duration limit = before ? call.shortTimeout() : call.timeout();
             try {
                 return CompletableFuture.completedFuture(
-                        send(http, each, member, limit, each.method().equals("GET")));
+                        send(http, each, call.member(), limit, each.method().equals("GET")));
             } catch (NoAnswer e) {
                 return CompletableFuture.failedFuture(
                         before ? new NoAnswer(new RestReply.Unreachable(e.reply.details())) : e);
@@ -305,15 +296,12 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             }
             throw new NoAnswer(failed);
         } catch (TimeoutException e) {
-            throw new NoAnswer(
-                    new RestReply.NoResponse(
-                            "%s did not respond within %d seconds%s"
-                                    .formatted(
-                                            member.name(),
-                                            timeout.toSeconds(),
-                                            request.method().equals("GET")
-                                                    ? ""
-                                                    : "; it may still execute the request")));
+            String late =
+                    "%s did not respond within %d seconds"
+                            .formatted(member.name(), timeout.toSeconds());
+            String risk =
+                    request.method().equals("GET") ? "" : "; it may still execute the request";
+            throw new NoAnswer(new RestReply.NoResponse(late + risk));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NoAnswer(
@@ -323,27 +311,6 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             pending.cancel(true);
             progress.waiting("");
         }
-    }
-
-    private static HttpRequest request(
-            MemberIdentity recipient,
-            URI base,
-            String method,
-            @Nullable String path,
-            @Nullable Object body) {
-        HttpRequest.Builder builder =
-                HttpRequest.newBuilder(path == null ? base : base.resolve("/" + path))
-                        .header("User-Agent", "tamadactl")
-                        .header(MemberIdentity.HEADER, recipient.header())
-                        .method(
-                                method,
-                                body == null
-                                        ? BodyPublishers.noBody()
-                                        : BodyPublishers.ofString(Json.spaced(body)));
-        if (body != null) {
-            builder.header("Content-Type", "application/json");
-        }
-        return builder.build();
     }
 
     private HttpResponse<String> await(
@@ -384,7 +351,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             case HttpConnectTimeoutException _ ->
                     new RestReply.Unreachable(
                             "could not connect to %s within %d seconds"
-                                    .formatted(where, connectTimeout.toSeconds()));
+                                    .formatted(where, lines.connectTimeout().toSeconds()));
             case ConnectException e when e.getCause() instanceof UnresolvedAddressException ->
                     new RestReply.Unreachable(uri.getHost() + ": unknown host");
             case ConnectException _ -> new RestReply.Unreachable(where + ": connection refused");
@@ -395,7 +362,6 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                                             : "")
                                     + "%s: TLS failed (%s); see ctl.cacert, ctl.certfile and %s"
                                             .formatted(where, firstLine(e), names.insecure()));
-            case IOException e -> new RestReply.NoResponse("%s: %s".formatted(where, firstLine(e)));
             default -> new RestReply.NoResponse("%s: %s".formatted(where, firstLine(cause)));
         };
     }
