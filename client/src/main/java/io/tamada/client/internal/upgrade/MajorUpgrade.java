@@ -139,13 +139,8 @@ public final class MajorUpgrade {
         UpgradeRecord record =
                 UpgradeRecord.of(checked.plan(ID.format(access.time().wall())))
                         .withAdvice(checked.tasksAfterUpgrade());
-        return switch (access.dcs()
-                .write(UpgradeCodec.encode(record), UpgradeCodec.unchanged(now.view()))) {
-            case WriteResult.Applied _ ->
-                    Results.after(
-                            Changed.YES,
-                            new UpgradeWatch(access, record.plan().id())
-                                    .await(Phase.UPGRADED, Phase.FINISHED));
+        return switch (write(record, now)) {
+            case WriteResult.Applied _ -> Results.after(Changed.YES, awaitUpgraded(record));
             case WriteResult.Refused(String reason) ->
                     Results.failed(
                             Reason.CONFLICT,
@@ -153,6 +148,11 @@ public final class MajorUpgrade {
                             "The DCS refused to store the state of the upgrade: " + reason);
             case WriteResult.Unknown(String problem) -> unknown(problem);
         };
+    }
+
+    /// Writes the record, unless it has changed since `seen` was read.
+    private WriteResult write(UpgradeRecord record, GroupView seen) {
+        return access.dcs().write(UpgradeCodec.encode(record), UpgradeCodec.unchanged(seen.view()));
     }
 
     private static OperationResult unknown(String problem) {
@@ -169,41 +169,41 @@ public final class MajorUpgrade {
                         record.phase().compareTo(Phase.UPGRADED) <= 0
                                 && Path.of(record.plan().to().binDir())
                                         .equals(Path.of(options.binDir()).normalize()))
-                .map(record ->
-                        new UpgradeWatch(access, record.plan().id())
-                                .await(Phase.UPGRADED, Phase.FINISHED));
+                .map(this::awaitUpgraded);
+    }
+
+    private OperationResult awaitUpgraded(UpgradeRecord record) {
+        return new UpgradeWatch(access, record.plan().id()).await(Phase.UPGRADED, Phase.FINISHED);
     }
 
     /// Returns the current or last upgrade.
     public Optional<UpgradeStatus> status() {
         GroupView group = access.dcs().read();
         return Optional.ofNullable(UpgradeCodec.decode(group.view()))
-                .map(record -> {
-                    Map<String, String> members = new TreeMap<>();
-                    record.plan()
-                            .roles()
-                            .forEach((name, role) -> {
-                                MemberStatus member = group.view().member(name);
-                                String now =
-                                        member == null
-                                                ? "absent"
-                                                : Objects.requireNonNullElse(
-                                                        member.progress(), group.state(member));
-                                members.put(
-                                        name.value(),
-                                        Stream.of(UpgradeWatch.memberProgress(record, name), now)
-                                                .filter(text -> !text.isEmpty())
-                                                .collect(Collectors.joining("; ")));
-                            });
-                    return new UpgradeStatus(
-                            record.phase() == Phase.RESUMING
-                                    ? UpgradeStatus.Phase.OPENING
-                                    : UpgradeStatus.Phase.valueOf(record.phase().name()),
-                            record.plan().from().version(),
-                            record.plan().to().version(),
-                            members,
-                            (record.note() + "\n" + advice(group, record)).strip());
-                });
+                .map(record -> status(group, record));
+    }
+
+    private UpgradeStatus status(GroupView group, UpgradeRecord record) {
+        Map<String, String> members = new TreeMap<>();
+        for (MemberName name : record.plan().roles().keySet()) {
+            MemberStatus member = group.view().member(name);
+            String now =
+                    member == null
+                            ? "absent"
+                            : Objects.requireNonNullElse(member.progress(), group.state(member));
+            members.put(
+                    name.value(),
+                    Stream.of(UpgradeWatch.memberProgress(record, name), now)
+                            .filter(text -> !text.isEmpty())
+                            .collect(Collectors.joining("; ")));
+        }
+        Phase phase = record.phase() == Phase.RESUMING ? Phase.OPENING : record.phase();
+        return new UpgradeStatus(
+                UpgradeStatus.Phase.valueOf(phase.name()),
+                record.plan().from().version(),
+                record.plan().to().version(),
+                members,
+                (record.note() + "\n" + advice(group, record)).strip());
     }
 
     /// Returns the member from which a rollback would restart, discarding the commits of the new
@@ -269,26 +269,23 @@ public final class MajorUpgrade {
         if (remedy == null) {
             return "";
         }
-        String upgrade = "tamadactl upgrade " + access.dcs().name();
+        String cluster = access.dcs().name();
         String condition =
                 "If the absent members do not return"
                         + (remedy.assumeStopped() ? " and their servers are stopped, " : ", ")
                         + remedy.member()
-                        + " can take over, without the commits that only they have. Run: ";
-        return switch (remedy.kind()) {
+                        + " can take over, without the commits that only they have. Run: tamadactl ";
+        String advice =
+                switch (remedy.kind()) {
                     case RESUME ->
                             "No server is started while the cluster is paused. Run: tamadactl resume "
-                                    + access.dcs().name();
-                    case ROLL_BACK -> condition + upgrade + " --rollback";
-                    case FINISH -> condition + upgrade + " --finish";
+                                    + cluster;
+                    case ROLL_BACK -> condition + "upgrade " + cluster + " --rollback";
+                    case FINISH -> condition + "upgrade " + cluster + " --finish";
                     case FAIL_OVER ->
-                            condition
-                                    + "tamadactl failover "
-                                    + access.dcs().name()
-                                    + " --candidate "
-                                    + remedy.member();
-                }
-                + (remedy.assumeStopped() ? " --assume-stopped" : "");
+                            condition + "failover " + cluster + " --candidate " + remedy.member();
+                };
+        return remedy.assumeStopped() ? advice + " --assume-stopped" : advice;
     }
 
     /// Returns the response to `GET /upgrade`; [UpgradeFacts#NONE] if there is none.
@@ -353,20 +350,16 @@ public final class MajorUpgrade {
             GroupView group = access.dcs().read();
             UpgradeRecord before = record(group);
             UpgradeRecord next = change.apply(group, before);
-            WriteResult result =
-                    next.equals(before)
-                            ? null
-                            : access.dcs()
-                                    .write(
-                                            UpgradeCodec.encode(next),
-                                            UpgradeCodec.unchanged(group.view()));
+            UpgradeWatch watch = new UpgradeWatch(access, next.plan().id());
+            if (next.equals(before)) {
+                return Results.after(Changed.NO, watch.await(wanted));
+            }
+            WriteResult result = write(next, group);
             if (result instanceof WriteResult.Unknown(String problem)) {
                 return unknown(problem);
             }
-            if (!(result instanceof WriteResult.Refused)) {
-                return Results.after(
-                        result == null ? Changed.NO : Changed.YES,
-                        new UpgradeWatch(access, next.plan().id()).await(wanted));
+            if (result instanceof WriteResult.Applied) {
+                return Results.after(Changed.YES, watch.await(wanted));
             }
         }
         return Results.refused(

@@ -11,6 +11,7 @@ import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.model.internal.Values;
@@ -123,16 +124,10 @@ final class UpgradePlanner {
             try {
                 MemberCheck check = MemberCheck.parse(reply.json());
                 checks.put(name, check);
-                check.findings()
-                        .forEach(each ->
-                                verdicts.add(
-                                        new Verdict(
-                                                each.isCritical()
-                                                        ? Verdict.Level.PROBLEM
-                                                        : Verdict.Level.WARNING,
-                                                name.value(),
-                                                each.message(),
-                                                each.remedy())));
+                for (Finding each : check.findings()) {
+                    var level = each.isCritical() ? Verdict.Level.PROBLEM : Verdict.Level.WARNING;
+                    verdicts.add(new Verdict(level, name.value(), each.message(), each.remedy()));
+                }
             } catch (IllegalArgumentException e) {
                 problem(
                         name,
@@ -163,8 +158,13 @@ final class UpgradePlanner {
         for (MemberStatus standby : standbys) {
             roles.put(standby.name(), whyClone(standby).isEmpty() ? Role.LINK : Role.CLONE);
         }
+        // In synchronous mode the agent chooses the standbys, and not the operator's own
+        // synchronous_standby_names.
+        ReplicationMode mode = group.settings().replication();
+        MemberCheck.SyncNeed sync =
+                mode.isSynchronous() ? MemberCheck.SyncNeed.NONE : ofLeader.sync();
         if (options.wayBack()) {
-            chooseHeldStandby(standbys, ownSyncNeed(ofLeader));
+            chooseHeldStandby(standbys, sync);
         } else {
             warning(
                     CLUSTER,
@@ -180,22 +180,19 @@ final class UpgradePlanner {
                                 + ", because the new version needs that for as many locks",
                         ""));
         standbys.forEach(standby -> checkStandby(standby, ofLeader));
-        if (group.settings().replication().isStrict()
-                && standbys.stream()
-                        .noneMatch(standby ->
-                                roles.get(standby.name()) == Role.LINK
-                                        && !standby.tags().noSync())) {
+        List<MemberStatus> linked =
+                standbys.stream()
+                        .filter(standby -> roles.get(standby.name()) == Role.LINK)
+                        .toList();
+        if (mode.isStrict() && linked.stream().allMatch(standby -> standby.tags().noSync())) {
             problem(
                     CLUSTER,
                     "in strict synchronous mode all commits would block, because no synchronous standby is upgraded together with the primary",
                     "add a standby, or use --no-hold");
         }
-        MemberCheck.SyncNeed sync = ownSyncNeed(ofLeader);
         long atOnce =
-                standbys.stream()
-                        .filter(standby ->
-                                roles.get(standby.name()) == Role.LINK
-                                        && sync.standbys().contains(standby.name().value()))
+                linked.stream()
+                        .filter(each -> sync.standbys().contains(each.name().value()))
                         .count();
         if (atOnce < sync.count()) {
             problem(
@@ -207,14 +204,6 @@ final class UpgradePlanner {
                             + " would get the new version at once",
                     "hold another standby, use --no-hold, or change that parameter");
         }
-    }
-
-    /// Returns the standbys that the operator's own `synchronous_standby_names` requires. There are
-    /// none in synchronous mode, where the agent chooses the standbys.
-    private MemberCheck.SyncNeed ownSyncNeed(MemberCheck ofLeader) {
-        return group.settings().replication().isSynchronous()
-                ? MemberCheck.SyncNeed.NONE
-                : ofLeader.sync();
     }
 
     private MemberCheck check(MemberStatus member) {
@@ -268,14 +257,7 @@ final class UpgradePlanner {
                     "the only standby is held on the old version for a rollback, so there is no failover until --finish",
                     "use --no-hold if failover matters more than a rollback");
         } else if (!held.tags().noFailover()
-                && standbys.stream()
-                        .allMatch(standby ->
-                                standby.equals(held)
-                                        || standby.tags().noFailover()
-                                        || (standby.tags().noSync()
-                                                && group.settings()
-                                                        .replication()
-                                                        .isSynchronous()))) {
+                && standbys.stream().noneMatch(other -> !other.equals(held) && mayLead(other))) {
             warning(
                     CLUSTER,
                     held.name()
@@ -290,22 +272,24 @@ final class UpgradePlanner {
         }
     }
 
+    private boolean mayLead(MemberStatus standby) {
+        return !standby.tags().noFailover()
+                && !(standby.tags().noSync() && group.settings().replication().isSynchronous());
+    }
+
     private void checkStandby(MemberStatus standby, MemberCheck ofLeader) {
         MemberCheck check = check(standby);
-        Lsn replayed = standby.replayed();
-        if (check.to().version() != 0
-                && ofLeader.to().version() != 0
-                && check.to().version() != ofLeader.to().version()) {
+        int version = check.to().version();
+        int wanted = ofLeader.to().version();
+        if (version != 0 && wanted != 0 && version != wanted) {
             problem(
                     standby.name(),
-                    options.binDir()
-                            + " has version "
-                            + check.to().version()
-                            + " here, but "
-                            + ofLeader.to().version()
-                            + " on the leader",
+                    "%s has version %s here, but %s on the leader"
+                            .formatted(options.binDir(), version, wanted),
                     "install the same version on every host");
         }
+        Lsn replayed = standby.replayed();
+        long lag = replayed == null ? 0 : group.view().status().optime().minus(replayed);
         if (!whyClone(standby).isEmpty()) {
             warning(standby.name(), "it will be cloned, because " + whyClone(standby), "");
             if (check.whyClone().isEmpty() && check.freeBytes() < check.dataBytes()) {
@@ -318,12 +302,10 @@ final class UpgradePlanner {
                                 + " are free",
                         "free some space, or stop the member and empty it");
             }
-        } else if (replayed != null && group.view().status().optime().minus(replayed) > LAG_MAX) {
+        } else if (lag > LAG_MAX) {
             warning(
                     standby.name(),
-                    "it lags by "
-                            + Sizes.text(group.view().status().optime().minus(replayed))
-                            + ", which can lengthen the write gap",
+                    "it lags by " + Sizes.text(lag) + ", which can lengthen the write gap",
                     "wait until it has caught up");
         }
     }

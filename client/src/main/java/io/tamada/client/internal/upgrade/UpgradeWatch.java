@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reports the progress of an upgrade until the agents have completed their steps. The upgrade
@@ -96,27 +95,27 @@ final class UpgradeWatch {
             return shouldGiveUp("the cluster is paused; run tamadactl resume");
         }
 
-        return shouldGiveUp(
-                view.members().isEmpty()
-                        ? "no agent is running"
-                        : view.members().values().stream()
-                                .flatMap(member ->
-                                        member.alarms().stream()
-                                                .filter(Alarm::disablesMember)
-                                                .map(alarm ->
-                                                        member.name() + ": " + alarm.message()))
-                                .findFirst()
-                                .orElse(null));
+        return shouldGiveUp(view.members().isEmpty() ? "no agent is running" : firstAlarm(view));
+    }
+
+    private static @Nullable String firstAlarm(ClusterView view) {
+        for (MemberStatus member : view.members().values()) {
+            for (Alarm alarm : member.alarms()) {
+                if (alarm.disablesMember()) {
+                    return member.name() + ": " + alarm.message();
+                }
+            }
+        }
+        return null;
     }
 
     private boolean shouldGiveUp(@Nullable String trouble) {
-        Deadline until =
-                trouble == null
-                        ? null
-                        : Objects.requireNonNullElse(
-                                troubleDeadline, Deadline.after(access.time(), TROUBLE_MAX));
-        troubleDeadline = until;
-        if (until == null || !until.hasPassed()) {
+        if (trouble == null) {
+            troubleDeadline = null;
+        } else if (troubleDeadline == null) {
+            troubleDeadline = Deadline.after(access.time(), TROUBLE_MAX);
+        }
+        if (troubleDeadline == null || !troubleDeadline.hasPassed()) {
             return false;
         }
         result =
