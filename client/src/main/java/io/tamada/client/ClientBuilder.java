@@ -18,6 +18,7 @@ import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
@@ -57,11 +58,7 @@ public final class ClientBuilder {
     private boolean deferTls;
     private @Nullable Duration timeout;
 
-    ClientBuilder(Function<DcsProviders, ConfigDocument> configuration) {
-        this((backends, values) -> configuration.apply(backends).patched(values));
-    }
-
-    private ClientBuilder(BiFunction<DcsProviders, ConfigDocument, ConfigDocument> configuration) {
+    ClientBuilder(BiFunction<DcsProviders, ConfigDocument, ConfigDocument> configuration) {
         this.configuration = configuration;
     }
 
@@ -203,12 +200,9 @@ public final class ClientBuilder {
     }
 
     private ClusterClient open(ClientSettings settings, ClusterId cluster) {
-        ConfigDocument document = settings.document();
-        return open(
-                new ClientSettings(
-                        cluster.group() == null ? document.with("citus", null) : document, names),
-                cluster.scope(),
-                cluster.group());
+        ConfigDocument all = settings.document();
+        ConfigDocument own = cluster.group() == null ? all.with("citus", null) : all;
+        return open(new ClientSettings(own, names), cluster.scope(), cluster.group());
     }
 
     private ClusterClient open(ClientSettings settings, String name, @Nullable Integer citusGroup) {
@@ -220,12 +214,12 @@ public final class ClientBuilder {
             if (!deferTls) {
                 api.load();
             }
-            ClusterDcs dcs =
-                    new ClusterDcs(name, citusGroup, settings, backends(), connections, time);
+            ClusterDcs dcs = new ClusterDcs(name, citusGroup, settings, connections);
             return new ClusterClient(
                     new ClusterAccess(dcs, api, time, sleeper, progress),
                     api,
                     new PrimaryTracker(name, citusGroup, settings),
+                    ConcurrentHashMap.newKeySet(),
                     timeout);
         } catch (RuntimeException e) {
             connections.release();

@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -69,15 +68,8 @@ public final class ClusterClient implements AutoCloseable {
     private final Set<Subscription> watches;
     private final @Nullable Duration timeout;
 
+    /// @param watches the open watches, which the views of [#withTimeout] share
     ClusterClient(
-            ClusterAccess shared,
-            HttpMemberApi api,
-            PrimaryTracker primary,
-            @Nullable Duration timeout) {
-        this(shared, api, primary, ConcurrentHashMap.newKeySet(), timeout);
-    }
-
-    private ClusterClient(
             ClusterAccess shared,
             HttpMemberApi api,
             PrimaryTracker primary,
@@ -107,7 +99,7 @@ public final class ClusterClient implements AutoCloseable {
     /// Returns a builder for a configuration that a [ConfigurationReader] has read, for example
     /// with environment variables.
     public static ClientBuilder fromDocument(ConfigDocument configuration) {
-        return new ClientBuilder(_ -> configuration);
+        return new ClientBuilder((_, overrides) -> configuration.patched(overrides));
     }
 
     /// Returns a view of this client in which no call takes longer than `limit`. It shares the
@@ -325,8 +317,7 @@ public final class ClusterClient implements AutoCloseable {
             ClusterAccess access = callOnCluster();
             return new LeaderChange(access, access.dcs().read()).check(request);
         } catch (InvalidRequest e) {
-            return new SwitchoverCheck(
-                    List.of(Verdict.problem("cluster", Errors.text(e), "")), null, Duration.ZERO);
+            return LeaderChange.impossible(Errors.text(e));
         }
     }
 
@@ -462,10 +453,11 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @param steps the number of changes to undo, at least 1
     public OperationResult undoConfig(int steps) {
-        return runChecked(access ->
-                new ConfigEdit(access, ConfigTrial.NONE)
-                        .apply(current ->
-                                new ConfigHistoryReader(access).previous(current, steps, null)));
+        return runChecked(access -> {
+            ConfigHistoryReader history = new ConfigHistoryReader(access);
+            return new ConfigEdit(access, ConfigTrial.NONE)
+                    .apply(current -> history.previous(current, steps, null));
+        });
     }
 
     /// Reloads the configuration file of a member, and fails if the member cannot apply it. The
@@ -507,11 +499,9 @@ public final class ClusterClient implements AutoCloseable {
     /// @param wait whether to wait until the standby runs again
     public OperationResult reinitialize(String member, boolean wait) {
         return runChecked(access -> {
+            List<MemberStatus> chosen = List.of(access.member(access.dcs().read(), member));
             Operation<?> clone =
-                    new Operations(() -> access, false)
-                            .reinitialize(
-                                    List.of(access.member(access.dcs().read(), member)),
-                                    ReinitRequest.DEFAULT);
+                    Operations.within(access).reinitialize(chosen, ReinitRequest.DEFAULT);
             return wait ? clone.sendAndWait() : clone.sendRequest();
         });
     }
@@ -576,14 +566,10 @@ public final class ClusterClient implements AutoCloseable {
     /// The outcome is [Outcome#REFUSED] if the check finds a problem or the agents have rolled
     /// back.
     public OperationResult upgrade(UpgradeOptions options) {
-        return Results.repeatable(
-                runChecked(access ->
-                        new MajorUpgrade(access)
-                                .rejoin(options)
-                                .orElseGet(() ->
-                                        new Operations(() -> access, false)
-                                                .upgrade(options)
-                                                .sendAndWait())));
+        return runRepeatable(access ->
+                new MajorUpgrade(access)
+                        .rejoin(options)
+                        .orElseGet(() -> Operations.within(access).upgrade(options).sendAndWait()));
     }
 
     /// Waits for an upgrade that an earlier call has started with the same `binDir`.
@@ -603,30 +589,30 @@ public final class ClusterClient implements AutoCloseable {
     /// @param discardWrites true to roll back even after the new primary has started, which
     ///   discards its commits. The upgraded data is kept beside each data directory
     public OperationResult rollBackUpgrade(boolean discardWrites) {
-        return Results.repeatable(
-                runChecked(access -> new MajorUpgrade(access).rollBack(discardWrites)));
+        return runRepeatable(access -> new MajorUpgrade(access).rollBack(discardWrites));
     }
 
     /// Upgrades the held standby and deletes the old data. There is no rollback afterwards.
     public OperationResult finishUpgrade() {
-        return Results.repeatable(runChecked(access -> new MajorUpgrade(access).finish()));
+        return runRepeatable(access -> new MajorUpgrade(access).finish());
+    }
+
+    private OperationResult runRepeatable(Function<ClusterAccess, OperationResult> operation) {
+        return Results.repeatable(runChecked(operation));
     }
 
     /// Prepares and runs an operation within one timeout.
     private OperationResult perform(Function<Operations, Operation<?>> preparation) {
-        return runChecked(
-                access -> preparation.apply(new Operations(() -> access, false)).sendAndWait());
+        return runChecked(access -> preparation.apply(Operations.within(access)).sendAndWait());
     }
 
     /// Like [#perform], for an operation that is prepared from a new snapshot.
     private OperationResult performOn(
             BiFunction<Operations, ClusterSnapshot, Operation<?>> preparation) {
-        return runChecked(access ->
-                preparation
-                        .apply(
-                                new Operations(() -> access, false),
-                                new ClusterSnapshot(access.dcs().read()))
-                        .sendAndWait());
+        return runChecked(access -> {
+            ClusterSnapshot seen = new ClusterSnapshot(access.dcs().read());
+            return preparation.apply(Operations.within(access), seen).sendAndWait();
+        });
     }
 
     /// Runs an operation within the timeout, and converts an invalid request or an expired timeout

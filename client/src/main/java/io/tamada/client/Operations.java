@@ -78,6 +78,11 @@ public final class Operations {
                 };
     }
 
+    /// Returns the operations for a call that has begun, and whose plans nobody sees.
+    static Operations within(ClusterAccess call) {
+        return new Operations(() -> call, false);
+    }
+
     /// Prepares a switchover from the leader of this snapshot. It is refused if the leader has
     /// changed since. [Operation#start()] does not wait if the request has to go through the DCS.
     public Operation<ClusterSnapshot> switchover(ClusterSnapshot seen, SwitchoverRequest request) {
@@ -156,12 +161,10 @@ public final class Operations {
         PauseSwitch change = new PauseSwitch(access, on);
         GroupView view = access.dcs().read();
         ClusterSnapshot seen = new ClusterSnapshot(view);
+        String already = on ? "Cluster is already paused" : "Cluster is not paused";
         Operation<ClusterSnapshot> operation =
                 view.settings().paused() == on
-                        ? Operation.already(
-                                access,
-                                seen,
-                                on ? "Cluster is already paused" : "Cluster is not paused")
+                        ? Operation.already(access, seen, already)
                         : new Operation<>(access, seen, () -> change.request(view, splitBrainRisk));
         return operation
                 .then(sent -> sent.isSuccess() ? change.await(view, sent) : sent)
@@ -195,11 +198,9 @@ public final class Operations {
 
     private Operation<MemberStatus> reload(MemberStatus member, boolean wait) {
         ClusterAccess access = calls.get();
+        MemberOperations members = new MemberOperations(access);
         Duration loopWait = access.dcs().read().settings().timings().loopWait();
-        return new Operation<>(
-                        access,
-                        member,
-                        () -> new MemberOperations(access).reload(member, loopWait, wait))
+        return new Operation<>(access, member, () -> members.reload(member, loopWait, wait))
                 .repeatable(true);
     }
 
@@ -213,27 +214,25 @@ public final class Operations {
             List<ClusterSnapshot> seen, Predicate<MemberStatus> chosen, RestartRequest restart) {
         ClusterAccess access = calls.get();
         MemberOperations members = new MemberOperations(access);
-        MemberOperations.RestartCall call = members.request(restart.options, restart.startTimeout);
+        MemberOperations.RestartCall call =
+                members.request(restart.options(), restart.startTimeout());
         List<GroupView> groups = seen.stream().map(ClusterSnapshot::fromDcs).toList();
-        boolean scheduled = restart.options.at() != null;
+        boolean scheduled = restart.options().at() != null;
         List<MemberStatus> all =
                 groups.stream().flatMap(group -> group.members().stream()).filter(chosen).toList();
         Supplier<Plan> plan =
                 () ->
                         access.plan(
-                                access.dcs().readAll(),
                                 all,
-                                _ -> showsPlans,
+                                showsPlans,
                                 (facts, names) -> MemberPlans.restart(facts, names, scheduled));
         if (scheduled) {
-            return new Operation<>(
-                            access,
-                            all,
-                            () -> members.schedule(all, call, restart.replacesScheduled))
+            boolean replace = restart.replacesScheduled();
+            return new Operation<>(access, all, () -> members.schedule(all, call, replace))
                     .planned(plan.get(), plan)
                     .repeatable(true);
         }
-        boolean pendingOnly = restart.options.pendingOnly();
+        boolean pendingOnly = restart.options().pendingOnly();
         ConfigWait wait =
                 ConfigWait.await(access, groups, chosen, m -> pendingOnly && !m.isRestartPending());
         wait.warn();
@@ -282,37 +281,12 @@ public final class Operations {
             List<MemberStatus> standbys, ReinitRequest request) {
         ClusterAccess access = calls.get();
         List<MemberStatus> chosen = List.copyOf(standbys);
-        Reinitialization reinitialization = new Reinitialization(access);
-        Supplier<Plan> plan =
-                () ->
-                        access.plan(
-                                access.dcs().readAll(),
-                                chosen,
-                                _ -> showsPlans,
-                                MemberPlans::reinitialize);
-        return new Operation<>(
-                        access,
-                        chosen,
-                        () -> {
-                            OperationResult worst = Results.unchanged("");
-                            for (MemberStatus member : chosen) {
-                                OperationResult one =
-                                        reinitialization.begin(
-                                                member,
-                                                request.force,
-                                                request.fromLeader,
-                                                request.cancelsTask);
-                                worst = Results.worse(worst, one);
-                            }
-                            return worst;
-                        })
+        Reinitialization clones =
+                new Reinitialization(access, request.fromLeader, request.cancelsTask);
+        Supplier<Plan> plan = () -> access.plan(chosen, showsPlans, MemberPlans::reinitialize);
+        return new Operation<>(access, chosen, () -> clones.begin(chosen, request.force))
                 .planned(plan.get(), plan)
-                .then(requested -> {
-                    OperationResult ended = reinitialization.await();
-                    return requested.isSuccess()
-                            ? Results.after(requested.changed(), ended)
-                            : Results.worse(ended, requested);
-                });
+                .then(clones::await);
     }
 
     /// Prepares the conversion to a standby cluster. [Operation#start()] does not wait for the
@@ -418,16 +392,9 @@ public final class Operations {
     private static MemberTagging tagging(ClusterAccess access) {
         return new MemberTagging(
                 access,
-                facts ->
-                        new Operations(() -> access, false)
-                                .switchover(
-                                        new ClusterSnapshot(
-                                                new GroupView(
-                                                        access.dcs().group(),
-                                                        facts.view(),
-                                                        facts.settings(),
-                                                        true)),
-                                        SwitchoverRequest.toBest())
+                view ->
+                        within(access)
+                                .switchover(new ClusterSnapshot(view), SwitchoverRequest.toBest())
                                 .sendAndWait());
     }
 
@@ -491,12 +458,9 @@ public final class Operations {
                     before.hasKeys()
                             ? Results.done("")
                             : Results.refused(access.dcs().noSuchCluster());
-            case WriteResult.Refused(String reason) ->
-                    Results.refused(Reason.DCS_REJECTED, "The DCS rejected the request: " + reason);
+            case WriteResult.Refused(String reason) -> Results.rejected(reason);
             case WriteResult.Unknown(String problem) ->
-                    Results.unconfirmed(
-                            "The DCS did not confirm the removal (%s); check with 'tamadactl list'"
-                                    .formatted(problem));
+                    Results.unconfirmed("removal", problem, "list");
         };
     }
 }

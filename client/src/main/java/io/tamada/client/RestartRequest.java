@@ -3,17 +3,12 @@ package io.tamada.client;
 import org.jspecify.annotations.Nullable;
 
 /// A restart of several members.
-public final class RestartRequest {
-    final RestartOptions options;
-    final @Nullable String startTimeout;
-    final boolean replacesScheduled;
-
-    private RestartRequest(
-            RestartOptions options, @Nullable String startTimeout, boolean replacesScheduled) {
-        this.options = options;
-        this.startTimeout = startTimeout;
-        this.replacesScheduled = replacesScheduled;
-    }
+///
+/// @param options the conditions and the time
+/// @param startTimeout in PostgreSQL's notation; null for `primary_start_timeout`
+/// @param replacesScheduled whether its schedule replaces one that a member already has
+public record RestartRequest(
+        RestartOptions options, @Nullable String startTimeout, boolean replacesScheduled) {
 
     /// Returns a request with these conditions and this time.
     public static RestartRequest of(RestartOptions options) {
@@ -30,11 +25,5 @@ public final class RestartRequest {
     /// Returns a copy whose schedule replaces one that a member already has.
     public RestartRequest replacingScheduled() {
         return new RestartRequest(options, startTimeout, true);
-    }
-
-    @Override
-    public String toString() {
-        return "RestartRequest[options=%s, startTimeout=%s, replacesScheduled=%s]"
-                .formatted(options, startTimeout, replacesScheduled);
     }
 }

@@ -38,7 +38,7 @@ public final class AgentSurvey {
     public AgentSurvey(ClusterDcs cluster, MemberApi api) {
         this.cluster = cluster;
         this.settings = cluster.settings();
-        this.api = api.among(cluster.name());
+        this.api = api;
     }
 
     /// Returns the reported state; null if no agent of the cluster responds. With Citus, only the
@@ -63,11 +63,7 @@ public final class AgentSurvey {
             MemberIdentity found = MemberIdentity.of(answers.get(i).report());
             String name = found.name();
             if (!name.isBlank() && found.is(cluster.name(), MemberName.of(name))) {
-                known.putIfAbsent(
-                        name,
-                        MemberStatus.builder(MemberName.of(name))
-                                .apiUrl(seeds.get(i).apiUrl())
-                                .build());
+                known.putIfAbsent(name, at(name, seeds.get(i).apiUrl()));
             }
         }
         if (known.isEmpty()) {
@@ -122,10 +118,7 @@ public final class AgentSurvey {
                 && member.get("name") instanceof String name
                 && member.get("api_url") instanceof String url) {
             // Prefer an address that has already responded to the published one.
-            MemberStatus.Builder status =
-                    known.containsKey(name)
-                            ? known.get(name).toBuilder()
-                            : MemberStatus.builder(MemberName.of(name)).apiUrl(url);
+            MemberStatus.Builder status = known.getOrDefault(name, at(name, url)).toBuilder();
             if (member.get("host") instanceof String host) {
                 status.connUrl(
                         "postgres://" + bracketed(host) + ":" + member.get("port") + "/postgres");
@@ -150,20 +143,20 @@ public final class AgentSurvey {
         }
 
         List<String> hosts = new ArrayList<>(own.hosts());
-        for (String peer : cluster.peers()) {
+        for (String peer : cluster.connections().peers()) {
             HostPort.parse(peer, REST_PORT).ifPresent(parsed -> hosts.addAll(parsed.hosts()));
         }
         String scheme = settings.text("restapi", "certfile") == null ? "http" : "https";
+        String url = scheme + "://%s:" + own.port() + "/patroni";
         return hosts.stream()
                 .map(host -> List.of("*", "0.0.0.0", "::").contains(host) ? "localhost" : host)
                 .distinct()
-                .map(host ->
-                        MemberStatus.builder(MemberName.of(host))
-                                .apiUrl(
-                                        "%s://%s:%s/patroni"
-                                                .formatted(scheme, bracketed(host), own.port()))
-                                .build())
+                .map(host -> at(host, url.formatted(bracketed(host))))
                 .toList();
+    }
+
+    private static MemberStatus at(String name, @Nullable String apiUrl) {
+        return MemberStatus.builder(MemberName.of(name)).apiUrl(apiUrl).build();
     }
 
     private static String bracketed(String host) {

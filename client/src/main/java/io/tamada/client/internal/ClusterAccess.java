@@ -71,14 +71,17 @@ public record ClusterAccess(
     /// @throws InvalidRequest when there is no such member
     public MemberStatus member(GroupView group, String name) {
         List<MemberStatus> all = group.members();
-        return all.stream()
-                .filter(member -> member.name().value().equals(name))
-                .findFirst()
-                .orElseThrow(() ->
-                        new InvalidRequest(
-                                Reason.NO_SUCH_MEMBER,
-                                "%s is not a member of cluster %s; its members are %s"
-                                        .formatted(name, dcs.name(), names(all))));
+        for (MemberStatus member : all) {
+            if (member.name().value().equals(name)) {
+                return member;
+            }
+        }
+        throw new InvalidRequest(Reason.NO_SUCH_MEMBER, noSuchMember(name, all));
+    }
+
+    String noSuchMember(String name, List<MemberStatus> members) {
+        return "%s is not a member of cluster %s; its members are %s"
+                .formatted(name, dcs.name(), names(members));
     }
 
     /// @throws InvalidRequest if no member can have this name
@@ -128,15 +131,15 @@ public record ClusterAccess(
     /// Plans an operation on members that may be in different Citus groups. The first refusal is
     /// returned; otherwise the consequences of all groups are combined.
     ///
+    /// @param asksMembers whether the members are asked for their current state
     /// @param plan computes the plan for one group from its facts and the names of the chosen
     ///   members in it
     public Plan plan(
-            List<GroupView> groups,
             List<MemberStatus> members,
-            Predicate<MemberName> asked,
+            boolean asksMembers,
             BiFunction<HealthFacts, List<String>, Plan> plan) {
         List<Consequence> consequences = new ArrayList<>();
-        for (GroupView group : groups) {
+        for (GroupView group : dcs.readAll()) {
             List<String> names =
                     members.stream()
                             .filter(member -> group.view().member(member.name()) != null)
@@ -144,7 +147,7 @@ public record ClusterAccess(
                             .distinct()
                             .toList();
             if (!names.isEmpty()) {
-                Plan one = plan.apply(survey(group, asked), names);
+                Plan one = plan.apply(survey(group, _ -> asksMembers), names);
                 if (!(one instanceof Plan.Ready ready)) {
                     return one;
                 }

@@ -7,7 +7,6 @@ import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.ha.dcs.ClusterId;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsKey;
-import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
@@ -33,7 +32,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Access to one cluster in the DCS. With Citus, calls address the requested group, or by default
@@ -56,7 +54,6 @@ public final class ClusterDcs implements AutoCloseable {
     private final String name;
     private final @Nullable Integer group;
     private final ClientSettings settings;
-    private final DcsProviders providers;
     private final SharedConnections connections;
     private final TimeSource time;
     private final Map<Integer, DistributedConfigStore> stores;
@@ -72,15 +69,12 @@ public final class ClusterDcs implements AutoCloseable {
             String name,
             @Nullable Integer group,
             ClientSettings settings,
-            DcsProviders providers,
-            SharedConnections connections,
-            TimeSource time) {
+            SharedConnections connections) {
         this.connections = connections;
         this.name = name;
         this.group = group;
         this.settings = settings;
-        this.providers = providers;
-        this.time = time;
+        time = connections.time();
         stores = new LinkedHashMap<>();
         lastRead = new ConcurrentHashMap<>();
         closed = new AtomicBoolean();
@@ -92,7 +86,6 @@ public final class ClusterDcs implements AutoCloseable {
         name = shared.name;
         group = shared.group;
         settings = shared.settings;
-        providers = shared.providers;
         connections = shared.connections;
         time = shared.time;
         stores = shared.stores;
@@ -116,15 +109,6 @@ public final class ClusterDcs implements AutoCloseable {
 
     public String name() {
         return name;
-    }
-
-    String section() {
-        return settings.storeSection(providers.sections());
-    }
-
-    /// Returns the configured servers of an embedded DCS.
-    List<String> peers() {
-        return providers.forSection(section()).peers(settings.document().section(section()));
     }
 
     ClientSettings settings() {
@@ -202,28 +186,22 @@ public final class ClusterDcs implements AutoCloseable {
     /// @param number null without Citus
     GroupView read(@Nullable Integer number) {
         if (limit.hasPassed()) {
-            throw new ClientException.Unavailable(
-                    "Could not read the DCS: " + CallTimeout.EXPIRED_MESSAGE,
-                    new IOException(CallTimeout.EXPIRED_MESSAGE));
+            throw unavailable(CallTimeout.EXPIRED_MESSAGE, CallTimeout.EXPIRED_MESSAGE);
         }
-        try {
-            long begun = time.nanos();
-            DistributedConfigStore store = store(number);
-            return switch (store.read(deadline(settings, time, limit, time.nanos() - begun))) {
-                case ReadResult.Seen(var view) -> {
-                    lastRead.put(Objects.requireNonNullElse(number, COORDINATOR), view);
-                    GroupView seen = GroupView.of(number, view);
-                    if (seen.exists()) {
-                        clusterFound = true;
-                    }
-                    yield seen;
+        long begun = time.nanos();
+        DistributedConfigStore store = store(number);
+        Deadline by = deadline(settings, time, limit, time.nanos() - begun);
+        return switch (ask(store::read, by)) {
+            case ReadResult.Seen(var view) -> {
+                lastRead.put(Objects.requireNonNullElse(number, COORDINATOR), view);
+                GroupView seen = GroupView.of(number, view);
+                if (seen.exists()) {
+                    clusterFound = true;
                 }
-                case ReadResult.Unknown(String problem) -> throw unreadable(store(number), problem);
-            };
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClientException.Interrupted(e);
-        }
+                yield seen;
+            }
+            case ReadResult.Unknown(String problem) -> throw unreadable(store(number), problem);
+        };
     }
 
     /// Returns the identity that the agent at a member's address must have, according to the last
@@ -232,9 +210,8 @@ public final class ClusterDcs implements AutoCloseable {
         ClusterView own =
                 lastRead.values().stream()
                         .filter(view ->
-                                Stream.ofNullable(view.member(member.name()))
-                                        .anyMatch(known ->
-                                                Objects.equals(known.apiUrl(), member.apiUrl())))
+                                view.member(member.name()) instanceof MemberStatus known
+                                        && Objects.equals(known.apiUrl(), member.apiUrl()))
                         .findFirst()
                         .orElse(null);
         return MemberIdentity.ofCluster(name, own).named(member.name());
@@ -254,8 +231,12 @@ public final class ClusterDcs implements AutoCloseable {
                         .orElse(
                                 "%s. Check that it is running, and check its address in %s"
                                         .formatted(problem, inputNames().dcsAddress()));
+        return unavailable(text, problem);
+    }
+
+    private static ClientException unavailable(String text, String cause) {
         return new ClientException.Unavailable(
-                "Could not read the DCS: " + text, new IOException(problem));
+                "Could not read the DCS: " + text, new IOException(cause));
     }
 
     /// Describes an outage. A client cannot distinguish a DCS that is lost for good from one that
@@ -290,9 +271,9 @@ public final class ClusterDcs implements AutoCloseable {
         T send(Deadline by) throws InterruptedException;
     }
 
-    private <T> T ask(DcsRequest<T> request) {
+    private static <T> T ask(DcsRequest<T> request, Deadline by) {
         try {
-            return request.send(deadline());
+            return request.send(by);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClientException.Interrupted(e);
@@ -317,17 +298,16 @@ public final class ClusterDcs implements AutoCloseable {
     ///
     /// @throws ClientException if the DCS is external or unreachable
     public List<StoreServers.Server> storeServers() {
-        return switch (ask(servers()::list)) {
+        return switch (ask(servers()::list, deadline())) {
             case StoreServers.Listing.Seen(var listed) -> listed;
             case StoreServers.Listing.Unknown(String problem) ->
-                    throw new ClientException.Unavailable(
-                            "Could not read the DCS: " + problem, new IOException(problem));
+                    throw unavailable(problem, problem);
         };
     }
 
     /// Returns the servers of an embedded DCS; null for another DCS.
     public StoreServers.@Nullable Listing voters() {
-        return isEmbedded() ? ask(servers()::list) : null;
+        return isEmbedded() ? ask(servers()::list, deadline()) : null;
     }
 
     /// Returns whether the DCS is embedded in the members.
@@ -337,11 +317,9 @@ public final class ClusterDcs implements AutoCloseable {
 
     /// Returns [StoreServers#owners] of an embedded DCS.
     Map<String, String> serverOwners() {
-        return ask(servers()::owners)
-                .orElseThrow(() ->
-                        new ClientException.Unavailable(
-                                "Could not read the DCS: it did not report which member runs each of its servers",
-                                new IOException("no response")));
+        String unknown = "it did not report which member runs each of its servers";
+        return ask(servers()::owners, deadline())
+                .orElseThrow(() -> unavailable(unknown, "no response"));
     }
 
     /// Removes a server of an embedded DCS.
@@ -363,11 +341,9 @@ public final class ClusterDcs implements AutoCloseable {
     static Deadline deadline(
             ClientSettings settings, TimeSource time, CallTimeout limit, long openingNanos) {
         Duration loading = Duration.ofNanos(Math.min(10 * openingNanos, LOADING_MAX.toNanos()));
+        Duration usual = settings.timings().retryTimeout();
         return Deadline.after(
-                time,
-                limit.cap(
-                        Collections.max(
-                                List.of(settings.timings().retryTimeout(), TIMEOUT_MIN, loading))));
+                time, limit.cap(Collections.max(List.of(usual, TIMEOUT_MIN, loading))));
     }
 
     private Deadline deadline() {

@@ -104,13 +104,10 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
     public OperationResult request(MemberStatus leader) {
         RestReply reply =
                 access.patchConfig(leader, Collections.singletonMap("standby_cluster", standby));
-        if (reply.statusOrZero() == 200) {
-            return Results.accepted("");
-        }
-        return Refusal.of(
-                reply,
-                "Failed to %s cluster %s: %s"
-                        .formatted(verb(), access.dcs().name(), reply.details()));
+        String failed = "Failed to %s cluster %s: ".formatted(verb(), access.dcs().name());
+        return reply.statusOrZero() == 200
+                ? Results.accepted("")
+                : Refusal.of(reply, failed + reply.details());
     }
 
     /// Waits until the leader runs in its new role and the previous leader is running. A demotion
@@ -183,16 +180,15 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
             if (!handoverDeadline.hasPassed()) {
                 return null;
             }
-            return Results.failed(
-                    Reason.FAILED,
-                    sent.changed(),
+            String text =
                     leader.alarms().stream()
                             .filter(alarm -> alarm.is(AlarmCode.SITE_HANDOVER_INCOMPLETE))
                             .map(Alarm::text)
                             .findFirst()
                             .orElse(
                                     "the other site is not known to have the last WAL of "
-                                            + previousLeader));
+                                            + previousLeader);
+            return Results.failed(Reason.FAILED, sent.changed(), text);
         }
 
         private OperationResult ended(GroupView view, MemberStatus previous) {

@@ -43,15 +43,12 @@ public final class ConfigWait {
             Predicate<MemberStatus> needsConfirmation) {
         ConfigWait wait = new ConfigWait(access);
         for (GroupView group : seen) {
-            wait.groups.add(
-                    new Group(
-                            group,
-                            group.members().stream()
-                                    .filter(chosen)
-                                    .map(m ->
-                                            new ConfigProgress(
-                                                    access, m, needsConfirmation.test(m)))
-                                    .toList()));
+            List<ConfigProgress> members =
+                    group.members().stream()
+                            .filter(chosen)
+                            .map(m -> new ConfigProgress(access, m, needsConfirmation.test(m)))
+                            .toList();
+            wait.groups.add(new Group(group, members));
         }
         Duration loopWait =
                 seen.stream()

@@ -132,7 +132,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     public SwitchoverCheck check(SwitchoverRequest request) {
         if (isAlreadyFulfilled(request)) {
             return new SwitchoverCheck(
-                    List.of(new Verdict(Verdict.Level.OK, "cluster", alreadyLeaderMessage(), "")),
+                    List.of(Verdict.ok("cluster", alreadyLeaderMessage())),
                     String.valueOf(view.leaderName()),
                     Duration.ZERO);
         }
@@ -142,19 +142,23 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return SwitchoverDryRun.of(access.survey(view, _ -> true), now, access.dcs().readLatency());
     }
 
+    /// Returns the result of a check that has found a switchover impossible.
+    public static SwitchoverCheck impossible(String reason) {
+        return new SwitchoverCheck(
+                List.of(Verdict.problem("cluster", reason, "")), null, Duration.ZERO);
+    }
+
     /// If the plan is a refusal that Patroni's leader would make, returns it with the status and
     /// text that `patronictl` would get. Returns null for any other plan.
     public static @Nullable OperationResult patroniRefusal(Plan plan) {
-        return plan instanceof Plan.Refused(ErrorCode code, String message, var patroni)
-                        && patroni != null
-                        && patroni.isRelayed()
-                ? Results.refused(
-                        Refusal.reason(code),
-                        patroni.status()
-                                + ", "
-                                + patroni.text()
-                                + (message.equals(patroni.text()) ? "" : "\n" + message))
-                : null;
+        if (!(plan instanceof Plan.Refused(ErrorCode code, String message, var patroni))
+                || patroni == null
+                || !patroni.isRelayed()) {
+            return null;
+        }
+        String more = message.equals(patroni.text()) ? "" : "\n" + message;
+        return Results.refused(
+                Refusal.reason(code), patroni.status() + ", " + patroni.text() + more);
     }
 
     /// Sends a request that has been planned. It does not wait beyond the member's response.
@@ -274,15 +278,13 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     /// Returns why the request was abandoned; empty if that is unknown. The response contains no
     /// reason, but the journal of a Tamada member does.
     private String reason(MemberStatus member, Instant requested) {
+        RestReply reply = access.api().get(member, "journal?limit=" + JOURNAL_ENTRIES);
+        if (!(reply instanceof RestReply.Answered(int status, String body, _)) || status != 200) {
+            return "";
+        }
         try {
-            String reason =
-                    access.api().get(member, "journal?limit=" + JOURNAL_ENTRIES)
-                                            instanceof
-                                            RestReply.Answered(int status, String body, _)
-                                    && status == 200
-                            ? AbandonedRequests.reason(
-                                    JournalRecord.parse(member.name().value(), body), requested)
-                            : null;
+            List<JournalRecord> journal = JournalRecord.parse(member.name().value(), body);
+            String reason = AbandonedRequests.reason(journal, requested);
             return reason == null ? "" : "\nReason: " + reason;
         } catch (JsonException e) {
             access.progress().warning("could not read the journal of " + member.name());
@@ -341,10 +343,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                                     + reason
                                     + ")");
             case WriteResult.Unknown(String problem) ->
-                    Results.unconfirmed(
-                            "The DCS did not confirm the change ("
-                                    + problem
-                                    + "); check with 'tamadactl list'");
+                    Results.unconfirmed("change", problem, "list");
         };
     }
 }

@@ -133,16 +133,13 @@ public record MemberOperations(ClusterAccess access) {
                 restartedWithChanges.add(one.reason() == Reason.OK);
             }
             if (!one.isSuccess() && !left.isEmpty() && mayBeDown(member, one.outcome())) {
+                String rest =
+                        ClusterAccess.names(
+                                left.stream().map(RestartOrder::member).distinct().toList());
                 access.progress()
                         .warning(
                                 "PostgreSQL on %s did not start again. Not restarted: %s"
-                                        .formatted(
-                                                member.name(),
-                                                ClusterAccess.names(
-                                                        left.stream()
-                                                                .map(RestartOrder::member)
-                                                                .distinct()
-                                                                .toList())));
+                                        .formatted(member.name(), rest));
                 break;
             }
         }
@@ -217,14 +214,8 @@ public record MemberOperations(ClusterAccess access) {
     /// and do not report its result.
     public OperationResult reload(MemberStatus member, Duration loopWait, boolean wait) {
         boolean awaited = wait && member.software() != null;
-        RestReply reply =
-                access.api()
-                        .call(
-                                member,
-                                "POST",
-                                awaited ? "reload?wait=true" : "reload",
-                                null,
-                                RELOAD_TIMEOUT);
+        String path = awaited ? "reload?wait=true" : "reload";
+        RestReply reply = access.api().call(member, "POST", path, null, RELOAD_TIMEOUT);
         String received =
                 "Reload request received for member %s and will be processed within %d seconds"
                         .formatted(member.name(), loopWait.toSeconds());

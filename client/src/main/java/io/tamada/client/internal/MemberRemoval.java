@@ -20,8 +20,8 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the steps of a [RemovalPlan] until the member is gone.
@@ -38,7 +38,7 @@ public final class MemberRemoval {
     private final ClusterAccess access;
     private final MemberName name;
     private final Deadline unreachableDeadline;
-    private final Set<String> announced = new LinkedHashSet<>();
+    private final SequencedSet<String> announced = new LinkedHashSet<>();
     private final Set<String> removedVoters = new LinkedHashSet<>();
     private @Nullable MemberStatus lastKey;
     private Changed changed = Changed.NO;
@@ -61,12 +61,7 @@ public final class MemberRemoval {
         RemovalPlan plan = observe(view);
         RemovalPlan.Step first = plan.next();
         if (first instanceof RemovalPlan.Finished) {
-            return "%s is not a member of cluster %s; its members are %s%s"
-                    .formatted(
-                            name,
-                            access.dcs().name(),
-                            ClusterAccess.names(view.members()),
-                            advice(plan));
+            return access.noSuchMember(name.value(), view.members()) + advice(plan);
         }
         // The request to the leader is the last step of the removal. Test the credentials now, so
         // that a denial is reported before anything is changed, and before the advice to stop the
@@ -95,10 +90,7 @@ public final class MemberRemoval {
                         .plus(SLACK);
         boolean ended = access.await("Removing " + name, timeout, POLL, this::advance);
         if (!ended && access.dcs().limit().hasPassed()) {
-            String step =
-                    announced.isEmpty()
-                            ? ""
-                            : ", waiting until " + List.copyOf(announced).getLast();
+            String step = announced.isEmpty() ? "" : ", waiting until " + announced.getLast();
             return Results.of(
                     changed == Changed.MAYBE ? Outcome.UNKNOWN : Outcome.REFUSED,
                     Reason.TIMED_OUT,
@@ -174,9 +166,7 @@ public final class MemberRemoval {
         recordStep(
                 switch (write) {
                     case WriteResult.Applied _ -> incompleteResult();
-                    case WriteResult.Refused(String reason) ->
-                            Results.refused(
-                                    Reason.DCS_REJECTED, "The DCS rejected the request: " + reason);
+                    case WriteResult.Refused(String reason) -> Results.rejected(reason);
                     case WriteResult.Unknown(String problem) ->
                             Results.unconfirmed("The DCS did not confirm the change: " + problem);
                 });
@@ -246,16 +236,17 @@ public final class MemberRemoval {
     }
 
     private String advice(RemovalPlan plan) {
-        return removedVoters.stream()
-                        .map(voter ->
-                                "\nIts DCS voter was removed too; take "
-                                        + voter
-                                        + " out of the other members' configuration")
-                        .collect(Collectors.joining())
-                + plan.unexplainedVoters().stream()
-                        .map(voter ->
-                                "\nThe DCS voter %s is unreachable, and no member is known to run it. If it is gone for good: tamadactl remove-store-server %s"
-                                        .formatted(voter, voter))
-                        .collect(Collectors.joining());
+        StringBuilder advice = new StringBuilder();
+        for (String voter : removedVoters) {
+            advice.append(
+                    "\nIts DCS voter was removed too; take %s out of the other members' configuration"
+                            .formatted(voter));
+        }
+        for (String voter : plan.unexplainedVoters()) {
+            advice.append(
+                    "\nThe DCS voter %s is unreachable, and no member is known to run it. If it is gone for good: tamadactl remove-store-server %s"
+                            .formatted(voter, voter));
+        }
+        return advice.toString();
     }
 }

@@ -27,13 +27,13 @@ public final class MemberTagging implements TagChange.Cluster {
     private static final Duration POLL = Duration.ofMillis(250);
 
     private final ClusterAccess access;
-    private final Function<HealthFacts, OperationResult> switchover;
+    private final Function<GroupView, OperationResult> switchover;
     private final Set<String> announced = new HashSet<>();
     private @Nullable OperationResult failedSwitchover;
 
-    /// @param switchover switches over from the leader in the facts to the best candidate, and
-    ///   waits for it
-    public MemberTagging(ClusterAccess access, Function<HealthFacts, OperationResult> switchover) {
+    /// @param switchover switches over from the leader in the view to the best candidate, and waits
+    ///   for it
+    public MemberTagging(ClusterAccess access, Function<GroupView, OperationResult> switchover) {
         this.access = access;
         this.switchover = switchover;
     }
@@ -69,9 +69,10 @@ public final class MemberTagging implements TagChange.Cluster {
     @Override
     public TagChange.Result switchover(HealthFacts facts) {
         access.progress().step("Switching over from " + facts.view().leaderName());
+        GroupView view = new GroupView(access.dcs().group(), facts.view(), facts.settings(), true);
         OperationResult result;
         try {
-            result = switchover.apply(facts);
+            result = switchover.apply(view);
         } catch (InvalidRequest e) {
             result = Results.refused(e);
         } catch (Unavailable e) {

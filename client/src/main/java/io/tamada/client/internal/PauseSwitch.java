@@ -42,16 +42,14 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
             RestReply reply = access.patchConfig(member, patch);
             switch (reply) {
                 case RestReply.Answered(int status, String body, _) when status == 200 -> {
-                    return done();
+                    return Results.done("Success: cluster management is " + verb() + "d");
                 }
                 case RestReply.Answered(int status, String body, _) -> {
+                    String failed =
+                            "Failed: %s cluster management status code=%d, (%s)"
+                                    .formatted(verb(), status, body);
                     OperationResult result =
-                            Results.after(
-                                    lost.changed(),
-                                    Refusal.of(
-                                            reply,
-                                            "Failed: %s cluster management status code=%d, (%s)"
-                                                    .formatted(verb(), status, body)));
+                            Results.after(lost.changed(), Refusal.of(reply, failed));
                     refused = refused == null ? result : Results.worse(refused, result);
                     // Patroni and earlier releases cannot restore a lost configuration.
                     if (before.view().config() != null || status != 503) {
@@ -108,10 +106,6 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         confirmation.run();
     }
 
-    private OperationResult done() {
-        return Results.done("Success: cluster management is " + (on ? "paused" : "resumed"));
-    }
-
     private String verb() {
         return on ? "pause" : "resume";
     }
@@ -159,14 +153,9 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
 
     private boolean haveAllApplied(Map<MemberName, MemberStatus> outstanding) {
         ClusterView now = access.dcs().read().view();
-        for (MemberName name : List.copyOf(outstanding.keySet())) {
-            MemberStatus key = now.member(name);
-            if (key == null || key.paused() == on) {
-                outstanding.remove(name);
-            } else {
-                outstanding.put(name, key);
-            }
-        }
+        outstanding.keySet().retainAll(now.members().keySet());
+        outstanding.replaceAll(now.members()::getOrDefault);
+        outstanding.values().removeIf(key -> key.paused() == on);
         return outstanding.isEmpty();
     }
 }

@@ -21,35 +21,44 @@ public final class Reinitialization {
     private static final Duration WAIT_MAX = Duration.ofDays(1);
 
     private final ClusterAccess access;
+    private final boolean fromLeader;
+    private final Predicate<MemberStatus> cancelsTask;
 
     /// The clones that have been accepted, and are not known to have ended.
     private final List<CloneProgress> runningClones = new ArrayList<>();
 
     private OperationResult worst = Results.unchanged("Reinitialize is completed");
 
-    public Reinitialization(ClusterAccess access) {
+    /// @param cancelsTask decides whether to repeat a request with `force` if the member is busy
+    ///   with another task
+    public Reinitialization(
+            ClusterAccess access, boolean fromLeader, Predicate<MemberStatus> cancelsTask) {
         this.access = access;
+        this.fromLeader = fromLeader;
+        this.cancelsTask = cancelsTask;
     }
 
-    /// Requests the reinitialization of one member, and reports the response to the progress
-    /// listener.
+    /// Requests the reinitializations, reports each response to the progress listener, and returns
+    /// the worst.
     ///
-    /// @param force cancels the member's running task
-    /// @param cancelsTask decides whether to repeat the request with `force` if the member is busy
-    ///   with another task
-    public OperationResult begin(
-            MemberStatus member,
-            boolean force,
-            boolean fromLeader,
-            Predicate<MemberStatus> cancelsTask) {
-        OperationResult result = request(member, force, fromLeader);
+    /// @param force cancels a member's running task
+    public OperationResult begin(List<MemberStatus> members, boolean force) {
+        OperationResult all = Results.unchanged("");
+        for (MemberStatus member : members) {
+            all = Results.worse(all, begin(member, force));
+        }
+        return all;
+    }
+
+    private OperationResult begin(MemberStatus member, boolean force) {
+        OperationResult result = request(member, force);
         access.progress().step(result.message());
         return !force && result.reason() == Reason.BUSY && cancelsTask.test(member)
-                ? begin(member, true, fromLeader, cancelsTask)
+                ? begin(member, true)
                 : result;
     }
 
-    private OperationResult request(MemberStatus member, boolean force, boolean fromLeader) {
+    private OperationResult request(MemberStatus member, boolean force) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("force", force);
         body.put("from_leader", fromLeader);
@@ -63,17 +72,21 @@ public final class Reinitialization {
         return Results.accepted("Success: reinitialize for member " + member.name());
     }
 
-    /// Waits for the clones that have begun.
+    /// Waits for the clones that have begun, and returns the worst result.
     ///
-    /// @return the worst result
-    public OperationResult await() {
+    /// @param requested the result of [#begin(List, boolean)]
+    public OperationResult await(OperationResult requested) {
         announce();
-        return access.await(this::progressText, WAIT_MAX, POLL, this::haveEnded)
-                ? worst
-                : Results.unknown(
-                        Reason.TIMED_OUT,
-                        Changed.YES,
-                        "Reinitialize is still in progress on: " + names());
+        if (!access.await(this::progressText, WAIT_MAX, POLL, this::haveEnded)) {
+            worst =
+                    Results.unknown(
+                            Reason.TIMED_OUT,
+                            Changed.YES,
+                            "Reinitialize is still in progress on: " + names());
+        }
+        return requested.isSuccess()
+                ? Results.after(requested.changed(), worst)
+                : Results.worse(worst, requested);
     }
 
     private boolean haveEnded() {

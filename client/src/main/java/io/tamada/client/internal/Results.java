@@ -50,6 +50,19 @@ public final class Results {
         return unknown(Reason.DCS_UNAVAILABLE, Changed.MAYBE, message);
     }
 
+    /// @param write names the write, as in `removal`
+    /// @param command the `tamadactl` command that shows whether it has taken effect
+    public static OperationResult unconfirmed(String write, String problem, String command) {
+        return unconfirmed(
+                "The DCS did not confirm the %s (%s); check with 'tamadactl %s'"
+                        .formatted(write, problem, command));
+    }
+
+    /// The result of a write that the DCS has refused.
+    public static OperationResult rejected(String reason) {
+        return refused(Reason.DCS_REJECTED, "The DCS rejected the request: " + reason);
+    }
+
     public static OperationResult of(
             Outcome outcome, Reason reason, Changed changed, String message) {
         return new OperationResult(

@@ -3,6 +3,7 @@ package io.tamada.client.internal;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.Reason;
 import io.tamada.client.RestartStep;
+import io.tamada.client.RestartStep.Action;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.operations.plan.internal.LeaderChangePlan;
@@ -62,31 +63,25 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
         MemberStatus leader = view.leader();
         List<MemberStatus> standbys = standbys();
         List<RestartStep> restarts =
-                standbys.stream().map(m -> step(RestartStep.Action.RESTART_STANDBY, m)).toList();
+                standbys.stream().map(m -> step(Action.RESTART_STANDBY, m)).toList();
         if (leader == null || !needed.contains(leader)) {
             return restarts;
         }
         boolean lowers = pending.apply(leader).lowersSharedLimit();
-        boolean hasCandidate =
-                view.members().stream().anyMatch(m -> !view.isLeader(m) && !m.tags().noFailover());
+        boolean inPlace = lowers || view.candidates(null).isEmpty();
         List<RestartStep> steps = new ArrayList<>();
         if (!lowers
                 || standbys.stream().map(pending).anyMatch(PendingRestart::needsStandbysFirst)) {
             steps.addAll(restarts);
         }
-        steps.add(
-                step(
-                        lowers || !hasCandidate
-                                ? RestartStep.Action.RESTART_LEADER
-                                : RestartStep.Action.SWITCHOVER,
-                        leader));
+        steps.add(step(inPlace ? Action.RESTART_LEADER : Action.SWITCHOVER, leader));
         if (lowers) {
             steps.addAll(restarts);
         }
         return List.copyOf(steps);
     }
 
-    private static RestartStep step(RestartStep.Action action, MemberStatus member) {
+    private static RestartStep step(Action action, MemberStatus member) {
         return new RestartStep(action, member.name().value());
     }
 

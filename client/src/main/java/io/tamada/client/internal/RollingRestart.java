@@ -151,16 +151,14 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
             return result;
         }
         boolean back = step.action() == RestartStep.Action.RESTART_LEADER || awaitCaughtUp(member);
-        return back && awaitPublished(member)
-                ? result
-                : Results.failed(
-                        Reason.TIMED_OUT,
-                        Changed.YES,
-                        access.dcs().limit().hasPassed()
-                                ? CallTimeout.EXPIRED_MESSAGE
-                                : "it did not recover within "
-                                        + options.timeout().toSeconds()
-                                        + " s");
+        if (back && awaitPublished(member)) {
+            return result;
+        }
+        String late = "it did not recover within " + options.timeout().toSeconds() + " s";
+        return Results.failed(
+                Reason.TIMED_OUT,
+                Changed.YES,
+                access.dcs().limit().hasPassed() ? CallTimeout.EXPIRED_MESSAGE : late);
     }
 
     private OperationResult restartStandby(MemberStatus member) {
@@ -211,13 +209,11 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
                 POLL,
                 () -> {
                     MemberReport report = access.report(standby);
+                    Lsn has = standby.tags().noFailover() ? report.position() : report.replayed();
                     boolean follows =
                             standby.tags().noStream()
                                     || ("streaming".equals(report.replicationState())
-                                            && !(standby.tags().noFailover()
-                                                            ? report.position()
-                                                            : report.replayed())
-                                                    .isBefore(end));
+                                            && !has.isBefore(end));
                     return report.state().equals(PostgresState.RUNNING.text()) && follows;
                 });
     }

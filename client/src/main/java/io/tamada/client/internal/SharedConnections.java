@@ -84,6 +84,15 @@ public final class SharedConnections {
         }
     }
 
+    TimeSource time() {
+        return context.time();
+    }
+
+    /// Returns the configured servers of an embedded DCS.
+    List<String> peers() {
+        return provider.peers(settings.document().section(provider.section()));
+    }
+
     public MemberHttpClients members() {
         return members;
     }
@@ -113,7 +122,7 @@ public final class SharedConnections {
     ///
     /// @param timeout the timeout of the whole call; null for none
     public List<ClusterId> clusters(@Nullable Duration timeout) {
-        TimeSource time = context.time();
+        TimeSource time = time();
         CallTimeout limit = new CallTimeout(time, timeout);
         long begun = time.nanos();
         DcsConnection connection = dcs();

@@ -32,9 +32,7 @@ public record StoreServerRemoval(ClusterAccess access, String address) {
                             isReachable() ? Reason.MEMBER_RUNNING : Reason.DCS_REJECTED,
                             "The DCS rejected the request: " + reason);
             case WriteResult.Unknown(String problem) ->
-                    Results.unconfirmed(
-                            "The DCS did not confirm the removal (%s); check with 'tamadactl store-servers'"
-                                    .formatted(problem));
+                    Results.unconfirmed("removal", problem, "store-servers");
         };
     }
 

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Presents the plan of a switchover as a list of checks, and estimates the write downtime.
 final class SwitchoverDryRun {
@@ -34,21 +33,12 @@ final class SwitchoverDryRun {
 
     static SwitchoverCheck of(HealthFacts facts, FailoverRequest request, Duration dcsLatency) {
         LeaderChangePlan plan = new LeaderChangePlan(facts, request, false);
-        return switch (plan.plan()) {
-            case Plan.Refused refused ->
-                    new SwitchoverCheck(
-                            List.of(Verdict.problem("cluster", refused.message(), "")),
-                            null,
-                            Duration.ZERO);
-            case Plan.Ready ready -> of(facts, ready, plan.successor(), dcsLatency);
-        };
-    }
-
-    private static SwitchoverCheck of(
-            HealthFacts facts,
-            Plan.Ready ready,
-            @Nullable MemberName successor,
-            Duration dcsLatency) {
+        Plan planned = plan.plan();
+        if (planned instanceof Plan.Refused refused) {
+            return LeaderChange.impossible(refused.message());
+        }
+        Plan.Ready ready = Refusal.requireReady(planned);
+        MemberName successor = plan.successor();
         List<Verdict> found = new ArrayList<>();
         Candidate chosen = successor == null ? null : new Candidates(facts).describe(successor);
         if (chosen != null) {

@@ -124,9 +124,8 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
                     Reason.TIMED_OUT,
                     "Nothing was changed, because the members did not finish checking the configuration in time");
         }
-        Plan.Refused refusal = plan.refusal();
-        if (refusal != null) {
-            throw new InvalidRequest(Reason.valueOf(refusal.code().name()), refusal.message());
+        if (plan.refusal() instanceof Plan.Refused(var code, String message, _)) {
+            throw new InvalidRequest(Reason.valueOf(code.name()), message);
         }
         return plan;
     }
@@ -217,9 +216,7 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
                     return Results.done("Configuration changed");
                 }
                 case WriteResult.Unknown(String problem) -> {
-                    return Results.unconfirmed(
-                            "The DCS did not confirm the change (%s); check with 'tamadactl show-config'"
-                                    .formatted(problem));
+                    return Results.unconfirmed("change", problem, "show-config");
                 }
                 case WriteResult.Refused(String reason) -> {
                     if (stored(access.dcs().read()).equals(stored)) {

@@ -97,25 +97,21 @@ public record ConfigHistoryReader(ClusterAccess access) {
 
     private ConfigDocument masked(ConfigDocument current, int steps) {
         MemberConfigHistory best = bestHistory();
+        var body = Map.of("config", current.root(), "steps", steps, "masked", true);
         RestReply reply =
-                access.api()
-                        .call(
-                                best.member(),
-                                "POST",
-                                "config-previous",
-                                Map.of("config", current.root(), "steps", steps, "masked", true),
-                                MemberApi.SHORT);
+                access.api().call(best.member(), "POST", "config-previous", body, MemberApi.SHORT);
+        if (reply.statusOrZero() == 404) {
+            throw new InvalidRequest(
+                    Reason.INVALID_REQUEST,
+                    "Cannot undo %d of the changes: the history has only %d"
+                            .formatted(steps, best.revisions().size() - 1));
+        }
         ConfigDocument previous = reply.config();
         if (previous == null) {
             throw new InvalidRequest(
-                    reply.statusOrZero() == 404
-                            ? Reason.INVALID_REQUEST
-                            : Refusal.of(reply, "").reason(),
-                    reply.statusOrZero() == 404
-                            ? "Cannot undo %d of the changes: the history has only %d"
-                                    .formatted(steps, best.revisions().size() - 1)
-                            : "Could not get the earlier configuration from %s: %s"
-                                    .formatted(best.member().name(), reply.details()));
+                    Refusal.of(reply, "").reason(),
+                    "Could not get the earlier configuration from %s: %s"
+                            .formatted(best.member().name(), reply.details()));
         }
 
         if (ClusterSettings.of(previous).isStandbyCluster()
