@@ -61,8 +61,8 @@ public record ChaosEvidence(List<List<ChaosWriter.Row>> written) {
             for (int j = i + 1; j < periods.size(); j++) {
                 for (WritePeriod a : periods.get(i)) {
                     for (WritePeriod b : periods.get(j)) {
-                        long from = Math.max(a.firstDone, b.firstDone);
-                        long length = Math.min(a.lastSent, b.lastSent) - from;
+                        long from = Math.max(a.first.doneNanos(), b.first.doneNanos());
+                        long length = Math.min(a.last.sentNanos(), b.last.sentNanos()) - from;
                         if (length > 0 || a.contains(b) || b.contains(a)) {
                             found.add(
                                     new Overlap(i, j, from, Duration.ofNanos(Math.max(length, 1))));
@@ -75,9 +75,10 @@ public record ChaosEvidence(List<List<ChaosWriter.Row>> written) {
     }
 
     /// Consecutive writes of one server, without a pause long enough for a role change.
-    private record WritePeriod(long firstSent, long firstDone, long lastSent, long lastDone) {
+    private record WritePeriod(ChaosWriter.Row first, ChaosWriter.Row last) {
         boolean contains(WritePeriod other) {
-            return other.firstSent >= firstDone && other.lastDone <= lastSent;
+            return other.first.sentNanos() >= first.doneNanos()
+                    && other.last.doneNanos() <= last.sentNanos();
         }
     }
 
@@ -86,20 +87,10 @@ public record ChaosEvidence(List<List<ChaosWriter.Row>> written) {
     private static List<WritePeriod> periods(List<ChaosWriter.Row> rows) {
         List<WritePeriod> periods = new ArrayList<>();
         for (ChaosWriter.Row row : rows) {
-            WritePeriod open = periods.isEmpty() ? null : periods.getLast();
-            if (open != null && row.doneNanos() - open.lastDone <= PAUSE_NANOS) {
-                periods.set(
-                        periods.size() - 1,
-                        new WritePeriod(
-                                open.firstSent, open.firstDone, row.sentNanos(), row.doneNanos()));
-            } else {
-                periods.add(
-                        new WritePeriod(
-                                row.sentNanos(),
-                                row.doneNanos(),
-                                row.sentNanos(),
-                                row.doneNanos()));
-            }
+            boolean continues =
+                    !periods.isEmpty()
+                            && row.doneNanos() - periods.getLast().last.doneNanos() <= PAUSE_NANOS;
+            periods.add(new WritePeriod(continues ? periods.removeLast().first : row, row));
         }
         return periods;
     }

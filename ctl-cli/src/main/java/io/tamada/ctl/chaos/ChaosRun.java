@@ -21,6 +21,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Injects faults one at a time while a client writes to each member, and measures their effect.
@@ -72,8 +73,8 @@ public final class ChaosRun implements AutoCloseable {
             throw new ClientException(
                     "The cluster must have a leader and all replicas must be streaming; check with 'tamadactl doctor'");
         }
-        onLeader(
-                view,
+        execute(
+                Objects.requireNonNull(view.leader()),
                 "DROP TABLE IF EXISTS " + ChaosWriter.TABLE,
                 "CREATE TABLE " + ChaosWriter.TABLE + " (id bigint PRIMARY KEY)",
                 program("true"));
@@ -123,7 +124,7 @@ public final class ChaosRun implements AutoCloseable {
         }
         Duration ttl = before.settings().timings().ttl();
         long begun = time.nanos();
-        inject(fault, before, leader, ttl);
+        inject(fault, leader, ttl);
         Duration effect =
                 fault == ChaosFault.FREEZE_AGENT
                         ? ttl.multipliedBy(2)
@@ -136,7 +137,7 @@ public final class ChaosRun implements AutoCloseable {
                 new Result(
                         fault,
                         leader.name().value(),
-                        after.leaderName() == null ? null : after.leaderName().value(),
+                        Objects.toString(after.leaderName(), null),
                         evidence().gap(begun, until),
                         lost - lostBefore,
                         recovery);
@@ -155,7 +156,7 @@ public final class ChaosRun implements AutoCloseable {
 
     // ---- Fault injection
 
-    private void inject(ChaosFault fault, ClusterSnapshot view, MemberStatus leader, Duration ttl) {
+    private void inject(ChaosFault fault, MemberStatus leader, Duration ttl) {
         String postmaster = "$(head -n 1 postmaster.pid)";
         long agent = fault.needsAgentProcess() ? agentProcess(leader) : 0;
         switch (fault) {
@@ -164,14 +165,14 @@ public final class ChaosRun implements AutoCloseable {
             case RESTART ->
                     warnUnlessDone(
                             fault, cluster.restart(leader.name().value(), RestartOptions.NOW));
-            case KILL_BACKEND -> runOnLeaderHost(view, "kill -9 $PPID");
-            case KILL_POSTMASTER -> runOnLeaderHost(view, "kill -9 " + postmaster);
-            case KILL_AGENT -> runOnLeaderHost(view, "kill -9 " + agent);
-            case KILL_MEMBER -> runOnLeaderHost(view, "kill -9 %d %s".formatted(agent, postmaster));
+            case KILL_BACKEND -> runOnHost(leader, "kill -9 $PPID");
+            case KILL_POSTMASTER -> runOnHost(leader, "kill -9 " + postmaster);
+            case KILL_AGENT -> runOnHost(leader, "kill -9 " + agent);
+            case KILL_MEMBER -> runOnHost(leader, "kill -9 %d %s".formatted(agent, postmaster));
             case FREEZE_AGENT ->
                     // The agent is resumed even if this tool or PostgreSQL exits.
-                    runOnLeaderHost(
-                            view,
+                    runOnHost(
+                            leader,
                             "kill -STOP %1$d; setsid sh -c \"sleep %2$d; kill -CONT %1$d\" </dev/null >/dev/null 2>&1 &"
                                     .formatted(agent, ttl.toSeconds() * 2));
         }
@@ -201,11 +202,7 @@ public final class ChaosRun implements AutoCloseable {
 
     /// Runs a shell command on the leader's host. The command often kills its own connection, so
     /// errors are ignored.
-    private void runOnLeaderHost(ClusterSnapshot view, String command) {
-        MemberStatus leader = view.leader();
-        if (leader == null) {
-            return;
-        }
+    private void runOnHost(MemberStatus leader, String command) {
         try (Connection connection = client.connect(address(leader));
                 Statement statement = connection.createStatement()) {
             statement.execute(program(command));
@@ -214,11 +211,7 @@ public final class ChaosRun implements AutoCloseable {
         }
     }
 
-    private void onLeader(ClusterSnapshot view, String... statements) {
-        MemberStatus leader = view.leader();
-        if (leader == null) {
-            throw new ClientException("This cluster has no leader");
-        }
+    private void execute(MemberStatus leader, String... statements) {
         try (Connection connection = client.connect(address(leader));
                 Statement statement = connection.createStatement()) {
             for (String sql : statements) {
@@ -273,7 +266,7 @@ public final class ChaosRun implements AutoCloseable {
         MemberStatus leader = view.leader();
         return leader != null
                 && leader.isRunning()
-                && (size == 0 || view.members().size() == size)
+                && view.members().size() == size
                 && view.members().stream()
                         .allMatch(m -> view.isLeader(m) || "streaming".equals(m.replicationState()))
                 && cluster.reports(List.of(leader)).getFirst().problem() == null;
@@ -297,9 +290,9 @@ public final class ChaosRun implements AutoCloseable {
     @Override
     public void close() {
         writers.forEach(ChaosWriter::close);
-        ClusterSnapshot view = cluster.snapshot();
-        if (view.leader() != null) {
-            onLeader(view, "DROP TABLE IF EXISTS " + ChaosWriter.TABLE);
+        MemberStatus leader = cluster.snapshot().leader();
+        if (leader != null) {
+            execute(leader, "DROP TABLE IF EXISTS " + ChaosWriter.TABLE);
         }
     }
 }
