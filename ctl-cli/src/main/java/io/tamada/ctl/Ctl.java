@@ -7,7 +7,6 @@ import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.MemberTable;
-import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.terminal.Console;
 import io.tamada.ctl.terminal.ConsoleProgress;
@@ -90,6 +89,15 @@ public final class Ctl implements AutoCloseable {
 
     public Dialogue dialogue() {
         return new Dialogue(host.console());
+    }
+
+    /// Asks for confirmation unless `--force` was given.
+    ///
+    /// @param action the name of the operation, for the error message if the user declines
+    public void confirm(boolean force, String action, String question) {
+        if (!force && !dialogue().confirm(question)) {
+            throw new CtlError("Aborted " + action);
+        }
     }
 
     /// Returns the configuration, with the overrides from the global options and the environment.
@@ -260,25 +268,18 @@ public final class Ctl implements AutoCloseable {
 
     /// The prefix for progress lines with a timestamp.
     public String timestamp() {
-        return now() + " ";
+        return TimeText.precise(host.time().wall(), host.zone()) + " ";
     }
 
     public String nowInSeconds() {
         return TimeText.seconds(host.time().wall(), host.zone());
     }
 
-    public String now() {
-        return TimeText.precise(host.time().wall(), host.zone());
-    }
-
     /// Prints the member table, as most interactive commands do first.
     public void showMembers(ClusterClient cluster, List<ClusterSnapshot> groups) {
         MemberTable table = MemberTable.of(cluster, groups, host.zone());
-        console()
-                .print(
-                        OutputFormat.PRETTY.render(
-                                table.table(false, false, true), table.header(), true, width()));
-        showFooter(table, table::footer);
+        console().print(table.pretty(false, width()));
+        showFooter(table, () -> Footer.of(table));
     }
 
     /// Prints the lines below a member table.

@@ -3,6 +3,7 @@ package io.tamada.ctl.chaos;
 import io.tamada.client.ClientException;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 
 /// The faults that can be injected. Switchover and restart are REST requests. The others are shell
@@ -45,11 +46,15 @@ public enum ChaosFault {
         return this == FREEZE_AGENT || this == KILL_AGENT || this == KILL_MEMBER;
     }
 
+    public static List<String> names() {
+        return Arrays.stream(values()).map(ChaosFault::toString).toList();
+    }
+
     /// The values for help and shell completion.
     public static final class Candidates implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Arrays.stream(values()).map(ChaosFault::toString).iterator();
+            return names().iterator();
         }
     }
 
@@ -57,12 +62,12 @@ public enum ChaosFault {
     ///
     /// @throws ClientException if the name is unknown
     public static ChaosFault of(String typed) {
-        return Arrays.stream(values())
-                .filter(f -> f.toString().equals(typed.toLowerCase(Locale.ROOT)))
-                .findFirst()
-                .orElseThrow(() ->
-                        new ClientException(
-                                "Unknown fault '%s'; valid faults are %s"
-                                        .formatted(typed, String.join(", ", new Candidates()))));
+        int index = names().indexOf(typed.toLowerCase(Locale.ROOT));
+        if (index < 0) {
+            throw new ClientException(
+                    "Unknown fault '%s'; valid faults are %s"
+                            .formatted(typed, String.join(", ", names())));
+        }
+        return values()[index];
     }
 }

@@ -4,7 +4,6 @@ import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
 import io.tamada.client.Verdict;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.chaos.ChaosFault;
 import io.tamada.ctl.chaos.ChaosReport;
 import io.tamada.ctl.chaos.ChaosRun;
@@ -78,19 +77,13 @@ final class ChaosCommand extends CtlCommand {
 
     private boolean passed = true;
 
-    ChaosCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
-        String first = cluster;
-        if (first != null
-                && !first.equals(ctl.scope())
+        if (cluster != null
                 && ctl.scope() != null
-                && Arrays.stream(ChaosFault.values())
-                        .anyMatch(fault -> fault.toString().equals(first))) {
-            faults = Stream.concat(Stream.of(first), faults.stream()).toList();
+                && !cluster.equals(ctl.scope())
+                && ChaosFault.names().contains(cluster)) {
+            faults = Stream.concat(Stream.of(cluster), faults.stream()).toList();
             cluster = null;
         }
         ClusterClient target = ctl.open(cluster, null);
@@ -104,8 +97,7 @@ final class ChaosCommand extends CtlCommand {
                         : faults.stream().map(ChaosFault::of).toList();
         ctl.showMembers(target, List.of(view));
         chosen.forEach(f -> console().line("%-16s %s".formatted(f, f.text())));
-        MemberChoice.confirm(
-                ctl,
+        ctl.confirm(
                 force,
                 "chaos",
                 "Are you sure you want to inject these faults into " + target.scope() + "?");
@@ -116,13 +108,7 @@ final class ChaosCommand extends CtlCommand {
                     new ChaosReport(
                             results, run.overlap(), view.settings().replication().isSynchronous());
         }
-        console()
-                .print(
-                        output.format.render(
-                                table(report.results(), output.format.isPretty()),
-                                "",
-                                false,
-                                ctl.width()));
+        output.print(ctl, table(report.results(), output.format.isPretty()));
         List<Verdict> verdicts = report.verdicts();
         if (output.format.isPretty()) {
             console().print(VerdictText.text(verdicts, Colors.of(ctl.host())));

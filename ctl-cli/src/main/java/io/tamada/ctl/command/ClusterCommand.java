@@ -1,6 +1,5 @@
 package io.tamada.ctl.command;
 
-import io.tamada.ctl.Ctl;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
@@ -12,8 +11,4 @@ abstract class ClusterCommand extends CtlCommand {
             arity = "0..1",
             description = "Cluster name. Default: the configured scope.")
     @Nullable String cluster;
-
-    ClusterCommand(Ctl ctl) {
-        super(ctl);
-    }
 }

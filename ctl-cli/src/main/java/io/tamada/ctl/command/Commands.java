@@ -5,8 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,51 +13,45 @@ import picocli.CommandLine.Model.OptionSpec;
 /// The registry of subcommands.
 public final class Commands {
 
-    private record Entry(Class<?> type, Function<Ctl, ?> maker) {}
-
-    private static final Map<String, Entry> ALL = new TreeMap<>();
+    private static final Map<String, Class<? extends CtlCommand>> ALL = new TreeMap<>();
 
     static {
-        add("chaos", ChaosCommand.class, ChaosCommand::new);
-        add("clusters", ClustersCommand.class, ClustersCommand::new);
-        add("completion", CompletionCommand.class, CompletionCommand::new);
-        add("configure", ConfigureCommand.class, ConfigureCommand::new);
-        add("demote-cluster", DemoteClusterCommand.class, DemoteClusterCommand::new);
-        add("doctor", DoctorCommand.class, DoctorCommand::new);
-        add("drain", DrainCommand.class, DrainCommand::new);
-        add("dsn", DsnCommand.class, DsnCommand::new);
-        add("edit-config", EditConfigCommand.class, EditConfigCommand::new);
-        add("failover", FailoverCommand.class, FailoverCommand::new);
-        add("flush", FlushCommand.class, FlushCommand::new);
-        add("history", HistoryCommand.class, HistoryCommand::new);
-        add("list", ListCommand.class, ListCommand::new);
-        add("pause", PauseCommand.class, PauseCommand::new);
-        add("promote-cluster", PromoteClusterCommand.class, PromoteClusterCommand::new);
-        add("query", QueryCommand.class, QueryCommand::new);
-        add("reinit", ReinitCommand.class, ReinitCommand::new);
-        add("reload", ReloadCommand.class, ReloadCommand::new);
-        add("remove", RemoveCommand.class, RemoveCommand::new);
-        add("remove-member", RemoveMemberCommand.class, RemoveMemberCommand::new);
-        add("remove-store-server", RemoveStoreServerCommand.class, RemoveStoreServerCommand::new);
-        add("restart", RestartCommand.class, RestartCommand::new);
-        add("resume", ResumeCommand.class, ResumeCommand::new);
-        add("show-config", ShowConfigCommand.class, ShowConfigCommand::new);
-        add("store-servers", StoreServersCommand.class, StoreServersCommand::new);
-        add("switchover", SwitchoverCommand.class, SwitchoverCommand::new);
-        add("tag", TagCommand.class, TagCommand::new);
-        add("topology", TopologyCommand.class, TopologyCommand::new);
-        add("undrain", UndrainCommand.class, UndrainCommand::new);
-        add("upgrade", UpgradeCommand.class, UpgradeCommand::new);
-        add("version", VersionCommand.class, VersionCommand::new);
-        add("watch", WatchCommand.class, WatchCommand::new);
-        add("why", WhyCommand.class, WhyCommand::new);
+        ALL.put("chaos", ChaosCommand.class);
+        ALL.put("clusters", ClustersCommand.class);
+        ALL.put("completion", CompletionCommand.class);
+        ALL.put("configure", ConfigureCommand.class);
+        ALL.put("demote-cluster", DemoteClusterCommand.class);
+        ALL.put("doctor", DoctorCommand.class);
+        ALL.put("drain", DrainCommand.class);
+        ALL.put("dsn", DsnCommand.class);
+        ALL.put("edit-config", EditConfigCommand.class);
+        ALL.put("failover", FailoverCommand.class);
+        ALL.put("flush", FlushCommand.class);
+        ALL.put("history", HistoryCommand.class);
+        ALL.put("list", ListCommand.class);
+        ALL.put("pause", PauseCommand.class);
+        ALL.put("promote-cluster", PromoteClusterCommand.class);
+        ALL.put("query", QueryCommand.class);
+        ALL.put("reinit", ReinitCommand.class);
+        ALL.put("reload", ReloadCommand.class);
+        ALL.put("remove", RemoveCommand.class);
+        ALL.put("remove-member", RemoveMemberCommand.class);
+        ALL.put("remove-store-server", RemoveStoreServerCommand.class);
+        ALL.put("restart", RestartCommand.class);
+        ALL.put("resume", ResumeCommand.class);
+        ALL.put("show-config", ShowConfigCommand.class);
+        ALL.put("store-servers", StoreServersCommand.class);
+        ALL.put("switchover", SwitchoverCommand.class);
+        ALL.put("tag", TagCommand.class);
+        ALL.put("topology", TopologyCommand.class);
+        ALL.put("undrain", UndrainCommand.class);
+        ALL.put("upgrade", UpgradeCommand.class);
+        ALL.put("version", VersionCommand.class);
+        ALL.put("watch", WatchCommand.class);
+        ALL.put("why", WhyCommand.class);
     }
 
     private Commands() {}
-
-    private static <T> void add(String name, Class<T> type, Function<Ctl, T> maker) {
-        ALL.put(name, new Entry(type, maker));
-    }
 
     /// Adds the commands that the arguments name, or all if they name none. Building the model of
     /// every command takes longer than running most of them, so the general help gets only their
@@ -69,14 +61,28 @@ public final class Commands {
         boolean needsAll = named.isEmpty() || named.contains("completion");
         addHelp(line);
         boolean onlyListed = named.isEmpty() && Arrays.asList(arguments).contains("--help");
-        ALL.forEach((name, entry) -> {
+        ALL.forEach((name, type) -> {
             if (onlyListed) {
-                line.addSubcommand(name, summary(entry.type().getAnnotation(Command.class)));
+                line.addSubcommand(name, summary(type.getAnnotation(Command.class)));
             } else if (needsAll || named.contains(name)) {
-                line.addSubcommand(name, entry.maker().apply(ctl));
-                addHelp(line.getSubcommands().get(name));
+                CommandLine command = new CommandLine(create(type, ctl));
+                line.addSubcommand(name, command);
+                addHelp(command);
             }
         });
+    }
+
+    private static CtlCommand create(Class<? extends CtlCommand> type, Ctl ctl) {
+        if (type == DoctorCommand.class) {
+            return new DoctorCommand(ctl);
+        }
+        try {
+            CtlCommand command = type.getDeclaredConstructor().newInstance();
+            command.ctl = ctl;
+            return command;
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("cannot create " + type.getName(), e);
+        }
     }
 
     private static CommandSpec summary(Command command) {
@@ -85,16 +91,14 @@ public final class Commands {
         return spec;
     }
 
-    private static void addHelp(@Nullable CommandLine command) {
-        if (command != null) {
-            command.getCommandSpec()
-                    .addOption(
-                            OptionSpec.builder("--help")
-                                    .type(boolean.class)
-                                    .arity("0")
-                                    .usageHelp(true)
-                                    .description("Show this message and exit.")
-                                    .build());
-        }
+    private static void addHelp(CommandLine command) {
+        command.getCommandSpec()
+                .addOption(
+                        OptionSpec.builder("--help")
+                                .type(boolean.class)
+                                .arity("0")
+                                .usageHelp(true)
+                                .description("Show this message and exit.")
+                                .build());
     }
 }

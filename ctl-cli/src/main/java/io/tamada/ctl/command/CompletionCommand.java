@@ -1,7 +1,6 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import java.util.Locale;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -37,10 +36,6 @@ final class CompletionCommand extends CtlCommand {
     private Shell shell = Shell.BASH;
 
     @Spec private CommandSpec spec = CommandSpec.create();
-
-    CompletionCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

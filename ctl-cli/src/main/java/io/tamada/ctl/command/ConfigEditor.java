@@ -44,31 +44,20 @@ record ConfigEditor(Ctl ctl) {
     }
 
     private String editor() {
-        String chosen = ctl.host().environment().getOrDefault("EDITOR", "");
-        if (!chosen.isBlank()) {
-            return chosen;
-        }
-        return Executables.firstOf(DEFAULTS, ctl.host().environment())
+        return Executables.find("EDITOR", DEFAULTS, ctl.host().environment())
                 .orElseThrow(() ->
                         new CtlError(
                                 "No editor found: set EDITOR, or change single values with -s KEY=VALUE"));
     }
 
     private static void run(String editor, Path file) {
+        // Use a shell because $EDITOR may contain arguments. The file name is passed as an
+        // argument,
+        // not interpolated.
+        var command = List.of("/bin/sh", "-c", "exec " + editor + " \"$1\"", "sh", file.toString());
         int code;
         try {
-            // Use a shell because $EDITOR may contain arguments. The file name is passed as an
-            // argument, not interpolated.
-            code =
-                    new ProcessBuilder(
-                                    "/bin/sh",
-                                    "-c",
-                                    "exec " + editor + " \"$1\"",
-                                    "sh",
-                                    file.toString())
-                            .inheritIO()
-                            .start()
-                            .waitFor();
+            code = new ProcessBuilder(command).inheritIO().start().waitFor();
         } catch (IOException e) {
             delete(file);
             throw new CtlError("Could not start the editor: " + CtlError.text(e));

@@ -1,7 +1,6 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.model.ConfigDocument;
@@ -54,10 +53,6 @@ final class ConfigureCommand extends CtlCommand {
     @Option(names = "--force", description = "Do not prompt; overwrite an existing file.")
     private boolean force;
 
-    ConfigureCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         String usual = ctl.host().home().resolve(".config/tamada/tamadactl.yaml").toString();
@@ -71,8 +66,7 @@ final class ConfigureCommand extends CtlCommand {
         }
         ConfigDocument document = ctl.withDcs(ConfigDocument.of(root), url);
         if (Files.exists(target)) {
-            MemberChoice.confirm(
-                    ctl, force, "configure", "Are you sure you want to replace " + target + "?");
+            ctl.confirm(force, "configure", "Are you sure you want to replace " + target + "?");
         }
         write(target, YamlText.of(document.root()));
         console().line("Written: " + target);

@@ -29,7 +29,7 @@ record Confirmation(Ctl ctl, boolean force, String action) {
             }
         }
         for (String question : questions) {
-            MemberChoice.confirm(ctl, force, action, question);
+            ctl.confirm(force, action, question);
         }
     }
 

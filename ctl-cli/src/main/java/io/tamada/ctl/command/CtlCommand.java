@@ -6,11 +6,13 @@ import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.Reason;
+import io.tamada.ctl.ConfigSource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.terminal.Console;
 import io.tamada.ctl.terminal.Prompt;
+import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.EnumSet;
@@ -21,7 +23,10 @@ import picocli.CommandLine.Command;
 
 /// The base class of all commands.
 @Command(footerHeading = "%nExamples:%n")
-public abstract class CtlCommand implements Callable<Integer> {
+abstract class CtlCommand implements Callable<Integer> {
+
+    /// The file name that stands for standard input.
+    static final String STDIN = "-";
 
     /// The reasons that mean that a member or the DCS has rejected a request, or that it has not
     /// arrived. Any other reason points to an error in the command or to the state of the cluster.
@@ -29,11 +34,8 @@ public abstract class CtlCommand implements Callable<Integer> {
             EnumSet.of(
                     Reason.ACCESS_DENIED, Reason.UNREACHABLE, Reason.DCS_REJECTED, Reason.CONFLICT);
 
-    public final Ctl ctl;
-
-    public CtlCommand(Ctl ctl) {
-        this.ctl = ctl;
-    }
+    @SuppressWarnings("NullAway.Init") // Commands sets it when it creates the command.
+    Ctl ctl;
 
     /// Runs the command.
     ///
@@ -73,7 +75,7 @@ public abstract class CtlCommand implements Callable<Integer> {
 
     /// Returns whether the cluster is already in the requested state. For `patronictl` that is an
     /// error.
-    static boolean isAlreadyDone(Ctl ctl, Operation<?> operation) {
+    final boolean isAlreadyDone(Operation<?> operation) {
         if (operation.isAlreadyDone() && ctl.asPatronictl()) {
             throw new CtlError(operation.start().message());
         }
@@ -92,8 +94,13 @@ public abstract class CtlCommand implements Callable<Integer> {
         return ctl.exitCode(outcome);
     }
 
-    public final Console console() {
+    final Console console() {
         return ctl.console();
+    }
+
+    /// Reads a file that an option names.
+    final String read(String file) {
+        return file.equals(STDIN) ? console().readAll() : ConfigSource.text(Path.of(file));
     }
 
     /// Ends the command unless `--force` was given or the user agrees.

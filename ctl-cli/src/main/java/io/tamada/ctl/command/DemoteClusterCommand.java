@@ -2,7 +2,6 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
 import io.tamada.client.StandbySource;
-import io.tamada.ctl.Ctl;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -11,7 +10,7 @@ import picocli.CommandLine.Option;
         name = "demote-cluster",
         description = "Demotes the cluster to a standby cluster.",
         footer = {"  tamadactl demote-cluster batman --host 10.1.0.1 --port 5432"})
-final class DemoteClusterCommand extends ClusterCommand {
+final class DemoteClusterCommand extends ClusterRoleCommand {
 
     @Option(names = "--host", paramLabel = "HOST", description = "Host of the remote primary.")
     private @Nullable String host;
@@ -41,13 +40,9 @@ final class DemoteClusterCommand extends ClusterCommand {
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
-    DemoteClusterCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         StandbySource source = new StandbySource(host, port, slot, restoreCommand, applicationName);
-        return ClusterRoleDialogue.run(ctl, cluster, source, force);
+        return changeRole(source, force);
     }
 }

@@ -2,7 +2,6 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.Operations;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -22,10 +21,6 @@ final class DrainCommand extends TagsCommand {
             hideParamSyntax = true,
             description = MEMBER)
     private List<String> names = List.of();
-
-    DrainCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

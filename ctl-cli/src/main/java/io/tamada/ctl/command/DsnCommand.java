@@ -3,7 +3,6 @@ package io.tamada.ctl.command;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.Outcome;
 import io.tamada.client.ServerAddress;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import picocli.CommandLine.Command;
 
@@ -15,10 +14,6 @@ import picocli.CommandLine.Command;
             "  tamadactl dsn batman -r replica"
         })
 final class DsnCommand extends OneMemberCommand {
-
-    DsnCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

@@ -11,8 +11,6 @@ import io.tamada.client.Outcome;
 import io.tamada.client.Reason;
 import io.tamada.client.UserInput;
 import io.tamada.client.Verdict;
-import io.tamada.ctl.ConfigSource;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.ConfigText;
 import io.tamada.ctl.output.YamlText;
@@ -20,7 +18,6 @@ import io.tamada.ctl.terminal.Colors;
 import io.tamada.ctl.terminal.Pager;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +37,6 @@ import picocli.CommandLine.Option;
         })
 final class EditConfigCommand extends GroupCommand {
 
-    private static final String STDIN = "-";
     private static final int CONTEXT_LINES = 3;
 
     @Option(
@@ -104,10 +100,6 @@ final class EditConfigCommand extends GroupCommand {
     private ConfigDocument original = ConfigDocument.EMPTY;
     private ConfigDocument edited = ConfigDocument.EMPTY;
 
-    EditConfigCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         boolean edits =
@@ -142,19 +134,17 @@ final class EditConfigCommand extends GroupCommand {
             }
             // If the stored configuration is unchanged, the conflict is a new finding of the
             // members' checks. Prepare the same edit again, and show it.
-            edit =
-                    target.prepare()
-                            .editConfig(
-                                    now -> {
-                                        if (!now.equals(original)) {
-                                            throw new CtlError.Failed(result);
-                                        }
-                                        return edited;
-                                    },
-                                    trial);
+            edit = target.prepare().editConfig(now -> sameEdit(now, result), trial);
             console().line("The cluster has changed meanwhile, so nothing was done yet.");
         }
         return Outcome.DONE;
+    }
+
+    private ConfigDocument sameEdit(ConfigDocument now, OperationResult conflict) {
+        if (!now.equals(original)) {
+            throw new CtlError.Failed(conflict);
+        }
+        return edited;
     }
 
     /// Shows the plan, and asks unless `--force` was given.
@@ -195,21 +185,19 @@ final class EditConfigCommand extends GroupCommand {
 
     /// Returns the new configuration.
     private ConfigDocument edited(ClusterClient target, ConfigDocument before, boolean edits) {
-        ConfigDocument after;
+        original = before;
         if (undo) {
             int count = steps == null ? 1 : steps;
-            after =
+            edited =
                     force
                             ? target.previousConfig(before, count)
                             : target.previousConfig(before, count, this::askSecret);
         } else if (edits || check) {
-            after = withOptions(before);
+            edited = withOptions(before);
         } else {
-            after = replacing(before, new ConfigEditor(ctl).edit(target.scope(), before));
+            edited = replacing(before, new ConfigEditor(ctl).edit(target.scope(), before));
         }
-        original = before;
-        edited = after;
-        return after;
+        return edited;
     }
 
     private String askSecret(String place) {
@@ -282,8 +270,7 @@ final class EditConfigCommand extends GroupCommand {
         if (name == null) {
             return null;
         }
-        String text = name.equals(STDIN) ? console().readAll() : ConfigSource.text(Path.of(name));
-        return YamlText.parseMapping(text, name.equals(STDIN) ? "standard input" : name);
+        return YamlText.parseMapping(read(name), name.equals(STDIN) ? "standard input" : name);
     }
 
     /// A unified diff of the two configurations as YAML.

@@ -3,7 +3,6 @@ package io.tamada.ctl.command;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.terminal.Prompt;
 import io.tamada.ha.model.MemberName;
@@ -39,10 +38,6 @@ final class FailoverCommand extends GroupCommand {
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
-    FailoverCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         LeaderChangeDialogue.checkTarget(candidate, site);
@@ -54,7 +49,7 @@ final class FailoverCommand extends GroupCommand {
         }
         ClusterSnapshot view = transfer.view();
         Operation<?> failover = transfer.cluster().prepare().failover(view, to);
-        if (isAlreadyDone(ctl, failover)) {
+        if (isAlreadyDone(failover)) {
             return report(failover.run());
         }
         List<String> questions = new ArrayList<>();

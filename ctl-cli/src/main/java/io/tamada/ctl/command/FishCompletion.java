@@ -17,19 +17,13 @@ final class FishCompletion {
         String before = "complete -c " + spec.name();
         lines.add(before + " -f");
         spec.options().forEach(o -> lines.add(before + " -n __fish_use_subcommand" + option(o)));
-        root.getSubcommands()
-                .forEach((name, command) -> {
-                    String about =
-                            String.join(" ", command.getCommandSpec().usageMessage().description());
-                    lines.add(
-                            before
-                                    + " -n __fish_use_subcommand -a "
-                                    + name
-                                    + " -d "
-                                    + quoted(about));
-                    String within = before + " -n " + quoted("__fish_seen_subcommand_from " + name);
-                    command.getCommandSpec().options().forEach(o -> lines.add(within + option(o)));
-                });
+        for (CommandLine command : root.getSubcommands().values()) {
+            String name = command.getCommandName();
+            String about = String.join(" ", command.getCommandSpec().usageMessage().description());
+            lines.add(before + " -n __fish_use_subcommand -a " + name + " -d " + quoted(about));
+            String within = before + " -n " + quoted("__fish_seen_subcommand_from " + name);
+            command.getCommandSpec().options().forEach(o -> lines.add(within + option(o)));
+        }
         return String.join("\n", lines) + "\n";
     }
 

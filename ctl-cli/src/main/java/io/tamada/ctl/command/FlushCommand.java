@@ -6,14 +6,11 @@ import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.Reason;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.terminal.Prompt;
 import io.tamada.ha.model.MemberStatus;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -27,7 +24,7 @@ import picocli.CommandLine.Spec;
             "  tamadactl flush batman pg1 restart",
             "  tamadactl flush batman switchover"
         })
-final class FlushCommand extends CtlCommand {
+final class FlushCommand extends RoleCommand {
 
     @Parameters(
             paramLabel = "[CLUSTER] [MEMBER...] TARGET",
@@ -37,25 +34,7 @@ final class FlushCommand extends CtlCommand {
                     "The target is restart or switchover. The cluster defaults to the configured scope.")
     private List<String> arguments = List.of();
 
-    @Option(
-            names = {"-r", "--role"},
-            paramLabel = "ROLE",
-            converter = RoleFilter.Converter.class,
-            completionCandidates = RoleFilter.Candidates.class,
-            description = "Only members with this role: ${COMPLETION-CANDIDATES}; default any.")
-    private RoleFilter role = RoleFilter.ANY;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    private @Nullable Integer group;
-
-    @Option(names = "--force", description = "Do not ask for confirmation.")
-    private boolean force;
-
     @Spec private CommandSpec spec = CommandSpec.create();
-
-    FlushCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {
@@ -84,8 +63,7 @@ final class FlushCommand extends CtlCommand {
         MemberChoice choice =
                 MemberChoice.among(ctl, ctl.open(addressed.cluster(), group), role, names);
         List<MemberStatus> chosen = choice.namedOrAll(names);
-        MemberChoice.confirm(
-                ctl, force, "flush", Prompt.FLUSH.text(ctl, MemberChoice.names(chosen)));
+        ctl.confirm(force, "flush", Prompt.FLUSH.text(ctl, MemberChoice.names(chosen)));
         Outcome outcome = Outcome.DONE;
         for (MemberStatus member : chosen) {
             if (member.scheduledRestart() == null) {

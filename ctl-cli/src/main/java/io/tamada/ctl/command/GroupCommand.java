@@ -10,7 +10,9 @@ abstract class GroupCommand extends ClusterCommand {
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     @Nullable Integer group;
 
+    GroupCommand() {}
+
     GroupCommand(Ctl ctl) {
-        super(ctl);
+        this.ctl = ctl;
     }
 }

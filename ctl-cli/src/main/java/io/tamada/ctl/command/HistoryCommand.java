@@ -4,7 +4,6 @@ import io.tamada.client.ClientException;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.Table;
 import io.tamada.ha.model.TimelineHistory;
 import java.util.List;
@@ -32,21 +31,20 @@ final class HistoryCommand extends GroupCommand {
 
     @Mixin private FormatOption output = new FormatOption();
 
-    HistoryCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         ClusterClient target = ctl.openGroup(cluster, group);
         ClusterSnapshot seen = target.snapshot();
         List<TimelineHistory.Switch> switches =
                 Objects.requireNonNullElse(seen.view().history(), TimelineHistory.EMPTY).switches();
-        Table table = table(switches);
         if (output.format.isPretty() && !ctl.asPatronictl() && !switches.isEmpty()) {
-            table = withKinds(switches, kinds(target, seen));
+            Map<TimelineHistory.Switch, String> kinds = kinds(target, seen);
+            switches =
+                    switches.stream()
+                            .map(s -> withKind(s, kinds.getOrDefault(s, "unknown")))
+                            .toList();
         }
-        console().print(output.format.render(table, "", false, ctl.width()));
+        output.print(ctl, new Table(COLUMNS, switches.stream().map(HistoryCommand::row).toList()));
         return Outcome.DONE;
     }
 
@@ -65,24 +63,11 @@ final class HistoryCommand extends GroupCommand {
         }
     }
 
-    /// Returns the table with the kind of each change as its reason, because PostgreSQL's own
+    /// Returns the switch with the kind of the change as its reason, because PostgreSQL's own
     /// reason is the same for every promotion.
-    private static Table withKinds(
-            List<TimelineHistory.Switch> switches, Map<TimelineHistory.Switch, String> kinds) {
-        return table(
-                switches.stream()
-                        .map(s -> {
-                            String kind = kinds.getOrDefault(s, "unknown");
-                            String reason =
-                                    s.reason().equals(NO_TARGET) ? kind : kind + ", " + s.reason();
-                            return new TimelineHistory.Switch(
-                                    s.parent(), s.at(), reason, s.time(), s.newLeader());
-                        })
-                        .toList());
-    }
-
-    static Table table(List<TimelineHistory.Switch> switches) {
-        return new Table(COLUMNS, switches.stream().map(HistoryCommand::row).toList());
+    private static TimelineHistory.Switch withKind(TimelineHistory.Switch s, String kind) {
+        String reason = s.reason().equals(NO_TARGET) ? kind : kind + ", " + s.reason();
+        return new TimelineHistory.Switch(s.parent(), s.at(), reason, s.time(), s.newLeader());
     }
 
     private static List<Object> row(TimelineHistory.Switch s) {

@@ -10,7 +10,7 @@ import io.tamada.ctl.CtlError;
 import io.tamada.operations.plan.Candidate;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The prompts and output that `switchover` and `failover` share.
@@ -58,17 +58,11 @@ record LeaderChangeDialogue(Ctl ctl, String action, ClusterClient cluster, Clust
         if (offered.isEmpty()) {
             throw new CtlError("No candidates found to %s to in site %s".formatted(action, site));
         }
-        String shown =
-                offered.stream()
-                        .map(n -> "'" + n + "'")
-                        .collect(Collectors.joining(", ", "[", "]"));
-        String answer =
-                given != null
-                        ? given
-                        : mayAsk
-                                ? ctl.dialogue()
-                                        .ask("Candidate " + shown, defaultCandidate(offered))
-                                : "";
+        String answer = Objects.requireNonNullElse(given, "");
+        if (given == null && mayAsk) {
+            String shown = "['" + String.join("', '", offered) + "']";
+            answer = ctl.dialogue().ask("Candidate " + shown, defaultCandidate(offered));
+        }
         if (site != null && !answer.isEmpty() && !offered.contains(answer)) {
             throw new CtlError(
                     "Member %s does not exist in site %s of cluster %s or is tagged as nofailover"

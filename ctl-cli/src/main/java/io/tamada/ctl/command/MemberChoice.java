@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 ///
 /// @param groups the Citus groups; a single one without Citus
 /// @param candidates the members with the role, in DCS order
-public record MemberChoice(
+record MemberChoice(
         Ctl ctl,
         ClusterClient cluster,
         RoleFilter role,
@@ -26,12 +26,7 @@ public record MemberChoice(
         List<ClusterSnapshot> groups = cluster.snapshots();
         List<MemberStatus> candidates = withRole(groups, role);
         if (candidates.isEmpty() && names.isEmpty()) {
-            throw new CtlError(
-                    cluster.scope()
-                            + " cluster doesn't have any "
-                            + (role == RoleFilter.ANY
-                                    ? "members"
-                                    : "members with the role " + role.text()));
+            throw new CtlError(cluster.scope() + " cluster doesn't have any " + role.members());
         }
         ctl.showMembers(cluster, groups);
         return new MemberChoice(ctl, cluster, role, groups, candidates);
@@ -56,7 +51,7 @@ public record MemberChoice(
 
     /// Like [#named], but returns all candidates if there are no names.
     List<MemberStatus> namedOrAll(List<String> names) {
-        return names.isEmpty() ? candidates : named(names, "'" + role.text() + "'");
+        return names.isEmpty() ? candidates : named(names, "'" + role + "'");
     }
 
     /// Returns the candidates with these names. Other names cause an error, or only a warning for
@@ -74,12 +69,7 @@ public record MemberChoice(
         if (!unknown.isEmpty()) {
             String message =
                     "not %s of cluster %s: %s"
-                            .formatted(
-                                    role == RoleFilter.ANY
-                                            ? "members"
-                                            : "members with the role " + role.text(),
-                                    cluster.scope(),
-                                    String.join(", ", unknown));
+                            .formatted(role.members(), cluster.scope(), String.join(", ", unknown));
             ctl.failIfStrict(message);
             ctl.console().printError("Warning: skipped because they are " + message);
         }
@@ -96,12 +86,5 @@ public record MemberChoice(
 
     static String names(List<MemberStatus> members) {
         return members.stream().map(m -> m.name().value()).collect(Collectors.joining(", "));
-    }
-
-    /// Asks for confirmation unless `--force` was given.
-    public static void confirm(Ctl ctl, boolean force, String action, String question) {
-        if (!force && !ctl.dialogue().confirm(question)) {
-            throw new CtlError("Aborted " + action);
-        }
     }
 }

@@ -1,13 +1,11 @@
 package io.tamada.ctl.command;
 
-import io.tamada.ctl.Ctl;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// A command for the named members, or for all that have a role.
-abstract class MembersCommand extends CtlCommand {
+abstract class MembersCommand extends RoleCommand {
 
     @Parameters(
             index = "0",
@@ -22,24 +20,6 @@ abstract class MembersCommand extends CtlCommand {
             arity = "0..*",
             description = "Default: all members with the given role.")
     List<String> members = List.of();
-
-    @Option(
-            names = {"-r", "--role"},
-            paramLabel = "ROLE",
-            converter = RoleFilter.Converter.class,
-            completionCandidates = RoleFilter.Candidates.class,
-            description = "Only members with this role: ${COMPLETION-CANDIDATES}; default any.")
-    RoleFilter role = RoleFilter.ANY;
-
-    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
-    @Nullable Integer group;
-
-    @Option(names = "--force", description = "Do not ask for confirmation.")
-    boolean force;
-
-    MembersCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     /// Moves the first argument to the members if it names one; see [CommandTarget#resolve].
     final void resolveArguments() {

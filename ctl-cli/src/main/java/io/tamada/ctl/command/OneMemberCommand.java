@@ -2,7 +2,6 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.ServerAddress;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.MemberStatus;
 import java.util.List;
@@ -16,7 +15,6 @@ abstract class OneMemberCommand extends GroupCommand {
             names = {"-r", "--role"},
             paramLabel = "ROLE",
             converter = RoleFilter.Converter.class,
-            completionCandidates = RoleFilter.Candidates.class,
             description = "Use a member with this role: ${COMPLETION-CANDIDATES}; default leader.")
     @Nullable RoleFilter role;
 
@@ -25,10 +23,6 @@ abstract class OneMemberCommand extends GroupCommand {
             paramLabel = "NAME",
             description = "Use this member.")
     @Nullable String member;
-
-    OneMemberCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     final void checkRoleOrMember() {
         if (role != null && member != null) {

@@ -2,7 +2,6 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -16,14 +15,10 @@ final class PauseCommand extends GroupCommand {
     @Option(names = "--wait", description = "Wait until all members have applied the change.")
     private boolean wait;
 
-    PauseCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         Operation<?> pause = ctl.openGroup(cluster, group).prepare().pause();
-        boolean _ = isAlreadyDone(ctl, pause);
+        boolean _ = isAlreadyDone(pause);
         return report(wait ? failIfDcsLost(pause.run()) : pause.start());
     }
 }

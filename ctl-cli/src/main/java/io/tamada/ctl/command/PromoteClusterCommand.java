@@ -1,7 +1,6 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -9,17 +8,13 @@ import picocli.CommandLine.Option;
         name = "promote-cluster",
         description = "Promotes a standby cluster to a primary cluster.",
         footer = {"  tamadactl promote-cluster batman"})
-final class PromoteClusterCommand extends ClusterCommand {
+final class PromoteClusterCommand extends ClusterRoleCommand {
 
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
-    PromoteClusterCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
-        return ClusterRoleDialogue.run(ctl, cluster, null, force);
+        return changeRole(null, force);
     }
 }

@@ -5,8 +5,6 @@ import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
 import io.tamada.client.ServerAddress;
-import io.tamada.ctl.ConfigSource;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.HostEnvironment;
 import io.tamada.ctl.output.OutputFormat;
@@ -14,11 +12,7 @@ import io.tamada.ctl.output.Table;
 import io.tamada.ctl.sql.SqlClient;
 import io.tamada.ctl.sql.SqlValues;
 import io.tamada.io.libpq.LibpqEnvironment;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -81,10 +75,6 @@ final class QueryCommand extends OneMemberCommand {
     /// The last state that was read from the DCS; null before the first run.
     private @Nullable List<ClusterSnapshot> lastRead;
 
-    QueryCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         checkRoleOrMember();
@@ -98,7 +88,7 @@ final class QueryCommand extends OneMemberCommand {
             ctl.failIfStrict(
                     "Unknown format '%s'; use pretty, tsv, json or yaml".formatted(format));
         }
-        String sql = command != null ? command : text(String.valueOf(file));
+        String sql = command != null ? command : read(String.valueOf(file));
         String secret = password ? ctl.dialogue().askHidden("Password") : null;
         SqlClient.warmUp();
         ClusterClient target = ctl.observe(cluster, group);
@@ -107,13 +97,9 @@ final class QueryCommand extends OneMemberCommand {
         return worst[0];
     }
 
-    private String text(String name) {
-        return name.equals("-") ? console().readAll() : ConfigSource.text(Path.of(name));
-    }
-
     /// Reads the cluster. While the DCS is unreachable, a repeated query uses the last known
     /// members.
-    private List<ClusterSnapshot> read(ClusterClient target) {
+    private List<ClusterSnapshot> snapshots(ClusterClient target) {
         try {
             lastRead = target.snapshots();
         } catch (ClientException.Unavailable e) {
@@ -129,7 +115,7 @@ final class QueryCommand extends OneMemberCommand {
     }
 
     private Outcome runOnce(ClusterClient target, String sql, @Nullable String secret) {
-        ServerAddress address = address(read(target));
+        ServerAddress address = address(snapshots(target));
         SqlClient client =
                 new SqlClient(
                         given(database, "PGDATABASE"),
@@ -141,8 +127,8 @@ final class QueryCommand extends OneMemberCommand {
                         ? new SqlClient.Result.NoConnection()
                         : client.run(address, sql, recoveryWanted());
         return switch (result) {
-            case SqlClient.Result.Rows rows -> {
-                console().print(rendered(table(rows)));
+            case SqlClient.Result.Rows(Table table) -> {
+                console().print(rendered(table));
                 yield Outcome.DONE;
             }
             case SqlClient.Result.Failed(String code) ->
@@ -192,17 +178,7 @@ final class QueryCommand extends OneMemberCommand {
         }
         return role == null
                 ? "No connection is available"
-                : "No connection to role '" + role.text() + "' is available";
-    }
-
-    private static Table table(SqlClient.Result.Rows result) {
-        List<List<Object>> rows = new ArrayList<>();
-        for (List<@Nullable Object> row : result.rows()) {
-            Object[] cells = new Object[row.size()];
-            Arrays.setAll(cells, i -> Objects.requireNonNullElse(row.get(i), Table.Missing.VALUE));
-            rows.add(List.of(cells));
-        }
-        return Table.of(result.columns(), rows);
+                : "No connection to role '" + role + "' is available";
     }
 
     private String rendered(Table table) {

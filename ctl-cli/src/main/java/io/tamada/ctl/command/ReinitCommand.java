@@ -4,7 +4,6 @@ import io.tamada.client.ClusterClient;
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
 import io.tamada.client.ReinitRequest;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.terminal.Prompt;
 import io.tamada.ha.model.MemberStatus;
 import java.util.List;
@@ -52,10 +51,6 @@ final class ReinitCommand extends CtlCommand {
             description = "Do not ask for confirmation; cancel the member's running task.")
     private boolean force;
 
-    ReinitCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         CommandTarget addressed = CommandTarget.resolve(ctl, cluster, members, group);
@@ -87,7 +82,7 @@ final class ReinitCommand extends CtlCommand {
 
     private List<MemberStatus> chosen(MemberChoice choice) {
         if (!members.isEmpty()) {
-            return choice.named(members, RoleFilter.REPLICA.text());
+            return choice.named(members, RoleFilter.REPLICA.toString());
         }
         if (force) {
             return List.of();

@@ -3,7 +3,6 @@ package io.tamada.ctl.command;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import io.tamada.ha.model.MemberStatus;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -14,10 +13,6 @@ import picocli.CommandLine.Command;
         footer = {"  tamadactl reload batman --force", "  tamadactl reload batman pg1"})
 final class ReloadCommand extends MembersCommand {
 
-    ReloadCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         resolveArguments();
@@ -25,8 +20,7 @@ final class ReloadCommand extends MembersCommand {
         ClusterClient target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, role, members);
         List<MemberStatus> chosen = choice.namedOrAll(members);
-        MemberChoice.confirm(
-                ctl,
+        ctl.confirm(
                 force,
                 "reload",
                 "Are you sure you want to reload members " + MemberChoice.names(chosen) + "?");

@@ -6,10 +6,9 @@ import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.Reason;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
+import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.MemberTable;
-import io.tamada.ctl.output.Table;
 import io.tamada.ctl.terminal.Dialogue;
 import io.tamada.ctl.terminal.Prompt;
 import io.tamada.ha.model.MemberName;
@@ -42,10 +41,6 @@ final class RemoveCommand extends CtlCommand {
 
     @Mixin private FormatOption output = new FormatOption();
 
-    RemoveCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         ClusterClient target = ctl.open(cluster, group);
@@ -55,10 +50,9 @@ final class RemoveCommand extends CtlCommand {
         Operation<ClusterSnapshot> removal = target.prepare().removeCluster();
         ClusterSnapshot view = removal.plan();
         MemberTable table = MemberTable.of(target, List.of(view), ctl.host().zone());
-        Table rows = table.table(false, false, output.format.isPretty());
-        console().print(ListCommand.render(ctl, output.format, rows, table.header(), ctl.width()));
+        console().print(output.render(ctl, table, false, null));
         if (output.format.isPretty()) {
-            ctl.showFooter(table, table::footer);
+            ctl.showFooter(table, () -> Footer.of(table));
         }
         Dialogue dialogue = ctl.dialogue();
         if (!dialogue.ask(Prompt.REMOVE_NAME.text(ctl), null).equals(target.scope())) {
@@ -70,11 +64,9 @@ final class RemoveCommand extends CtlCommand {
             throw new CtlError("You did not exactly type \"" + CONSENT + "\"");
         }
         MemberName leader = view.leaderName();
-        if (leader != null) {
-            String named = dialogue.ask(Prompt.REMOVE_LEADER.text(ctl), null);
-            if (!named.equals(leader.value())) {
-                throw new CtlError("You did not specify the current leader of the cluster");
-            }
+        if (leader != null
+                && !dialogue.ask(Prompt.REMOVE_LEADER.text(ctl), null).equals(leader.value())) {
+            throw new CtlError("You did not specify the current leader of the cluster");
         }
         OperationResult result = removal.run();
         // For patronictl, it is no error that there was nothing to remove.

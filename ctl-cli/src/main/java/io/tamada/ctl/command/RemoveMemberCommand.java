@@ -2,7 +2,6 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,10 +30,6 @@ final class RemoveMemberCommand extends CtlCommand {
 
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
-
-    RemoveMemberCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

@@ -2,7 +2,6 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ha.dcs.StoreServers;
 import java.util.List;
@@ -35,10 +34,6 @@ final class RemoveStoreServerCommand extends CtlCommand {
 
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
-
-    RemoveStoreServerCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

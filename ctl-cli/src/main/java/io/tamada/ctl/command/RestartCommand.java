@@ -8,7 +8,6 @@ import io.tamada.client.RestartOptions;
 import io.tamada.client.RestartRequest;
 import io.tamada.client.RestartStep;
 import io.tamada.client.RollingRestartOptions;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.terminal.Prompt;
@@ -70,10 +69,6 @@ final class RestartCommand extends MembersCommand {
             paramLabel = "TIME",
             description = "Startup timeout, for example 30 or 5min.")
     private @Nullable String timeout;
-
-    RestartCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

@@ -2,7 +2,6 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,20 +17,15 @@ final class ResumeCommand extends GroupCommand {
     @Option(names = "--force", description = "Do not ask for confirmation if no leader responds.")
     private boolean force;
 
-    ResumeCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         Operation<?> resume = ctl.openGroup(cluster, group).prepare().resume(this::confirm);
-        boolean _ = isAlreadyDone(ctl, resume);
+        boolean _ = isAlreadyDone(resume);
         return report(wait ? failIfDcsLost(resume.run()) : resume.start());
     }
 
     /// Scripts written for `patronictl` expect no question.
     private void confirm() {
-        MemberChoice.confirm(
-                ctl, force || ctl.asPatronictl(), "resume", "Resume, and risk two primaries?");
+        ctl.confirm(force || ctl.asPatronictl(), "resume", "Resume, and risk two primaries?");
     }
 }

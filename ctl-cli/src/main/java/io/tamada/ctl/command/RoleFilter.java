@@ -3,8 +3,7 @@ package io.tamada.ctl.command;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
-import java.util.Arrays;
-import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -18,8 +17,15 @@ enum RoleFilter {
     STANDBY,
     ANY;
 
-    String text() {
+    /// The name on the command line.
+    @Override
+    public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /// Describes the members that it includes, for an error message.
+    String members() {
+        return this == ANY ? "members" : "members with the role " + this;
     }
 
     boolean includes(ClusterSnapshot view, MemberStatus member) {
@@ -37,25 +43,13 @@ enum RoleFilter {
     static final class Converter implements ITypeConverter<RoleFilter> {
         @Override
         public RoleFilter convert(String value) {
-            return Arrays.stream(values())
-                    .filter(r -> r.text().equals(value.toLowerCase(Locale.ROOT)))
-                    .findFirst()
-                    .orElseThrow(() ->
-                            new TypeConversionException(
-                                    "'%s' is not one of %s"
-                                            .formatted(
-                                                    value,
-                                                    Arrays.stream(values())
-                                                            .map(RoleFilter::text)
-                                                            .toList())));
-        }
-    }
-
-    /// The values for help and shell completion.
-    static final class Candidates implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Arrays.stream(values()).map(RoleFilter::text).iterator();
+            for (RoleFilter role : values()) {
+                if (role.toString().equalsIgnoreCase(value)) {
+                    return role;
+                }
+            }
+            throw new TypeConversionException(
+                    "'%s' is not one of %s".formatted(value, List.of(values())));
         }
     }
 }

@@ -2,7 +2,6 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.ClusterClient;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -13,10 +12,6 @@ import picocli.CommandLine.Command;
         description = "Shows the dynamic configuration of a cluster.",
         footer = {"  tamadactl show-config batman"})
 final class ShowConfigCommand extends GroupCommand {
-
-    ShowConfigCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

@@ -1,7 +1,6 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
 import io.tamada.ha.dcs.StoreServers;
@@ -25,10 +24,6 @@ public final class StoreServersCommand extends ClusterCommand {
                     Table.Column.left("State"));
 
     @Mixin private FormatOption output = new FormatOption();
-
-    StoreServersCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

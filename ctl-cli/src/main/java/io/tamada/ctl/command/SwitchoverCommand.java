@@ -5,7 +5,6 @@ import io.tamada.client.Operations;
 import io.tamada.client.Outcome;
 import io.tamada.client.SwitchoverCheck;
 import io.tamada.client.SwitchoverRequest;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.output.VerdictText;
@@ -73,10 +72,6 @@ final class SwitchoverCommand extends GroupCommand {
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
-    SwitchoverCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         LeaderChangeDialogue.checkTarget(candidate, site);
@@ -89,23 +84,20 @@ final class SwitchoverCommand extends GroupCommand {
             throw new CtlError("This cluster has no leader");
         }
         confirmLeader(transfer, current);
-        String to = target(transfer);
         // A wrong candidate is reported before the question about the time.
-        Operation<?> switchover =
-                operations.switchover(transfer.view(), new SwitchoverRequest(to, null, gap));
-        if (isAlreadyDone(ctl, switchover) && scheduled == null) {
+        SwitchoverRequest now = new SwitchoverRequest(target(transfer), null, gap);
+        Operation<?> switchover = operations.switchover(transfer.view(), now);
+        if (isAlreadyDone(switchover) && scheduled == null) {
             return report(switchover.run());
         }
         if (dryRun) {
-            return show(
-                    current,
-                    transfer.cluster().checkSwitchover(new SwitchoverRequest(to, null, gap)));
+            return show(current, transfer.cluster().checkSwitchover(now));
         }
         OffsetDateTime at = scheduledTime(scheduled, force, Prompt.SWITCHOVER_TIME);
         if (at != null) {
-            switchover = operations.switchover(transfer.view(), new SwitchoverRequest(to, at, gap));
+            switchover = operations.switchover(transfer.view(), now.scheduledAt(at));
         }
-        if (isAlreadyDone(ctl, switchover)) {
+        if (isAlreadyDone(switchover)) {
             return report(switchover.run());
         }
         String name = transfer.cluster().scope();

@@ -1,7 +1,6 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,10 +34,6 @@ final class TagCommand extends TagsCommand {
             paramLabel = "TAG",
             description = "Remove a tag, so that the member's file applies again. Can be repeated.")
     private List<String> unset = List.of();
-
-    TagCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

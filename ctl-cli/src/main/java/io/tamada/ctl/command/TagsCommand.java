@@ -3,7 +3,6 @@ package io.tamada.ctl.command;
 import io.tamada.client.Operation;
 import io.tamada.client.Operations;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +22,6 @@ abstract class TagsCommand extends CtlCommand {
 
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
-
-    TagsCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     /// @param names the optional cluster name, followed by the member name
     /// @param prepare prepares the operation for the member of the given name

@@ -1,7 +1,6 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.TimeText;
 import java.time.Duration;
 import java.util.List;
@@ -30,10 +29,6 @@ final class UndrainCommand extends TagsCommand {
             paramLabel = "SPAN",
             description = "How long to wait for the member; default 5min.")
     private String timeout = "5min";
-
-    UndrainCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

@@ -8,7 +8,6 @@ import io.tamada.client.UpgradeCheck;
 import io.tamada.client.UpgradeOptions;
 import io.tamada.client.UpgradePlan;
 import io.tamada.client.UpgradeStatus;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.terminal.Colors;
@@ -84,10 +83,6 @@ final class UpgradeCommand extends ClusterCommand {
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
-    UpgradeCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         if (Stream.of(binDir != null, status, rollback, finish).filter(given -> given).count()
@@ -108,41 +103,43 @@ final class UpgradeCommand extends ClusterCommand {
             return upgrade(target, new UpgradeOptions(binDir, !noHold, held));
         }
         if (status) {
-            console()
-                    .print(
-                            target.upgradeStatus()
-                                    .map(UpgradeCommand::text)
-                                    .orElse("This cluster has had no major upgrade\n"));
+            target.upgradeStatus()
+                    .ifPresentOrElse(
+                            this::show,
+                            () -> console().line("This cluster has had no major upgrade"));
             return Outcome.DONE;
         }
-        if (finish) {
-            Operation<Optional<String>> end = target.prepare().finishUpgrade(assumeStopped);
-            Optional<String> resumes = end.plan();
-            resumes.ifPresent(name ->
-                    console()
-                            .line(
-                                    "This gives up the rollback, and DISCARDS what the old version has written since. "
-                                            + name
-                                            + " becomes the primary with the upgraded data."
-                                            + SLOTS));
+        return finish ? finish(target) : rollBack(target);
+    }
+
+    private Outcome finish(ClusterClient target) {
+        Operation<Optional<String>> end = target.prepare().finishUpgrade(assumeStopped);
+        if (end.plan().isPresent()) {
+            console()
+                    .line(
+                            "This gives up the rollback, and DISCARDS what the old version has written since. "
+                                    + end.plan().orElseThrow()
+                                    + " becomes the primary with the upgraded data."
+                                    + SLOTS);
+            confirmOrAbort(force, "Continue with the new version?");
+        } else {
             confirmOrAbort(
-                    force,
-                    resumes.isPresent()
-                            ? "Continue with the new version?"
-                            : "Delete the data of the old version? There is no rollback afterwards.");
-            return report(end.run());
+                    force, "Delete the data of the old version? There is no rollback afterwards.");
         }
+        return report(end.run());
+    }
+
+    private Outcome rollBack(ClusterClient target) {
         Operation<Optional<String>> back = target.prepare().rollBackUpgrade(assumeStopped);
-        back.plan()
-                .ifPresent(name -> {
-                    console()
-                            .line(
-                                    "A rollback DISCARDS everything written since the upgrade. "
-                                            + name
-                                            + " becomes the primary with the old data, and the other members are cloned from it. The upgraded data is kept beside each data directory."
-                                            + SLOTS);
-                    confirmOrAbort(force, "Roll back?");
-                });
+        if (back.plan().isPresent()) {
+            console()
+                    .line(
+                            "A rollback DISCARDS everything written since the upgrade. "
+                                    + back.plan().orElseThrow()
+                                    + " becomes the primary with the old data, and the other members are cloned from it. The upgraded data is kept beside each data directory."
+                                    + SLOTS);
+            confirmOrAbort(force, "Roll back?");
+        }
         return report(back.run());
     }
 
@@ -191,21 +188,16 @@ final class UpgradeCommand extends ClusterCommand {
         };
     }
 
-    private static String text(UpgradeStatus status) {
-        StringBuilder out =
-                new StringBuilder(
-                        "Upgrade from version %d to %d: %s\n"
-                                .formatted(
-                                        status.oldVersion(),
-                                        status.newVersion(),
-                                        status.phase()
-                                                .name()
-                                                .toLowerCase(Locale.ROOT)
-                                                .replace('_', ' ')));
-        status.members()
-                .forEach((name, state) ->
-                        out.append("  ").append(name).append(": ").append(state).append('\n'));
-        return status.note().isEmpty() ? out.toString() : out + "Note: " + status.note() + "\n";
+    private void show(UpgradeStatus upgrade) {
+        String phase = upgrade.phase().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        console()
+                .line(
+                        "Upgrade from version %d to %d: %s"
+                                .formatted(upgrade.oldVersion(), upgrade.newVersion(), phase));
+        upgrade.members().forEach((name, state) -> console().line("  " + name + ": " + state));
+        if (!upgrade.note().isEmpty()) {
+            console().line("Note: " + upgrade.note());
+        }
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.MemberVersions;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.MemberStatus;
 import java.util.ArrayList;
@@ -35,10 +34,6 @@ final class VersionCommand extends CtlCommand {
     private @Nullable Integer group;
 
     private Outcome outcome = Outcome.DONE;
-
-    VersionCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     /// The version of this build.
     static String toolVersion() {

@@ -4,7 +4,6 @@ import io.tamada.client.ClientException;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.LiveScreen;
 import io.tamada.ctl.terminal.Colors;
@@ -30,10 +29,6 @@ final class WatchCommand extends GroupCommand {
     private static final String REST_OF_LINE = "\033[K";
     private static final String REST_OF_SCREEN = "\033[J";
     private static final String CLEAR = "\033[2J";
-
-    WatchCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

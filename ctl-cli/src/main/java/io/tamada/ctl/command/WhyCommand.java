@@ -55,10 +55,6 @@ final class WhyCommand extends GroupCommand {
                     "Include the observed state of each entry, for debugging. Lists the last hour unless --all or --since is given.")
     private boolean seen;
 
-    WhyCommand(Ctl ctl) {
-        super(ctl);
-    }
-
     @Override
     protected Outcome execute() {
         Instant from = listFrom();

@@ -27,7 +27,7 @@ public final class Footer {
     }
 
     /// The footer from the DCS alone, with the alarms that the members have published there.
-    static String of(MemberTable table) {
+    public static String of(MemberTable table) {
         return of(table, view -> afterProgress(view, codedAlarms(view.members())));
     }
 

@@ -140,13 +140,9 @@ public final class LiveScreen {
         if (dcsError != null) {
             out.append(colors.red(dcsError)).append('\n');
         }
-        ClusterSnapshot seen = view;
-        if (seen != null) {
-            MemberTable table = MemberTable.of(cluster, List.of(seen), zone);
-            out.append(
-                            OutputFormat.PRETTY.render(
-                                    table.table(false, false, true), table.header(), true, width))
-                    .append(table.footer());
+        if (view != null) {
+            MemberTable table = MemberTable.of(cluster, List.of(view), zone);
+            out.append(table.pretty(false, width)).append(Footer.of(table));
         }
         if (!lags.isEmpty()) {
             out.append("\nReplication lag\n");

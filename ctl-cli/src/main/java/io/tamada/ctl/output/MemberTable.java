@@ -13,9 +13,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The member table, as shown by `list`, `topology` and the interactive commands.
@@ -38,33 +41,36 @@ public record MemberTable(
     private static final List<String> EXTENDED =
             List.of("Pending restart", "Pending restart reason", "Scheduled restart", "Tags");
 
+    private static final List<Table.Column> COLUMNS =
+            List.of(
+                    Table.Column.left("Cluster"),
+                    Table.Column.right("Group"),
+                    Table.Column.left("Site"),
+                    Table.Column.left("Member"),
+                    Table.Column.left("Host"),
+                    Table.Column.left("Role"),
+                    Table.Column.left("State"),
+                    Table.Column.right("TL"),
+                    Table.Column.right("Receive LSN").asDetail(),
+                    new Table.Column("Receive Lag", "Lag", true).asDetail(),
+                    Table.Column.right("Replay LSN").asDetail(),
+                    new Table.Column("Replay Lag", "Lag", true),
+                    Table.Column.left("Pending restart"),
+                    Table.Column.left("Pending restart reason"),
+                    Table.Column.left("Scheduled restart"),
+                    Table.Column.left("Tags"));
+
+    /// Renders the table of all members with borders and its title.
+    public String pretty(boolean topology, int width) {
+        return OutputFormat.PRETTY.render(
+                table(topology, false, true, null), header(), true, width);
+    }
+
     /// @param topology indents each member below the one it replicates from
     /// @param extended includes empty columns
     /// @param pretty shortens values that would make the table too wide
-    public Table table(boolean topology, boolean extended, boolean pretty) {
-        return table(topology, extended, pretty, null);
-    }
-
-    /// The same for the members of one site; null for all.
+    /// @param site includes only the members of this site; null for all
     public Table table(boolean topology, boolean extended, boolean pretty, @Nullable String site) {
-        List<Table.Column> columns =
-                List.of(
-                        Table.Column.left("Cluster"),
-                        Table.Column.right("Group"),
-                        Table.Column.left("Site"),
-                        Table.Column.left("Member"),
-                        Table.Column.left("Host"),
-                        Table.Column.left("Role"),
-                        Table.Column.left("State"),
-                        Table.Column.right("TL"),
-                        Table.Column.right("Receive LSN").asDetail(),
-                        new Table.Column("Receive Lag", "Lag", true).asDetail(),
-                        Table.Column.right("Replay LSN").asDetail(),
-                        new Table.Column("Replay Lag", "Lag", true),
-                        Table.Column.left("Pending restart"),
-                        Table.Column.left("Pending restart reason"),
-                        Table.Column.left("Scheduled restart"),
-                        Table.Column.left("Tags"));
         List<List<Object>> rows = new ArrayList<>();
         boolean ports = portsAreNeeded();
         for (ClusterSnapshot view : groups) {
@@ -75,22 +81,15 @@ public record MemberTable(
             }
             ClusterHealth verdict = health.get(view);
             if (verdict != null && site == null) {
-                verdict.missing()
-                        .forEach(name ->
-                                rows.add(
-                                        missingRow(
-                                                view,
-                                                name,
-                                                isDrained(verdict, name) ? "drained" : "missing",
-                                                columns.size())));
+                verdict.missing().forEach(name -> rows.add(missingRow(view, name)));
             }
         }
-        Table full = new Table(columns, rows);
+        Table full = new Table(COLUMNS, rows);
         List<String> dropped = new ArrayList<>();
         if (sites().size() < 2) {
             dropped.add("Site");
         }
-        if (!citus) {
+        if (!citus || (pretty && group != null)) {
             dropped.add("Group");
         }
         if (!extended) {
@@ -100,9 +99,6 @@ public record MemberTable(
         }
         if (pretty) {
             dropped.add("Cluster");
-            if (group != null) {
-                dropped.add("Group");
-            }
         }
         return full.without(dropped);
     }
@@ -134,9 +130,7 @@ public record MemberTable(
                 placed.shownName(),
                 host,
                 title(view.role(m)),
-                isDrained(health.get(view), m.name().value())
-                        ? "drained"
-                        : isUnreachableLeader(view, m) ? "unknown" : view.state(m),
+                state(view, m),
                 m.timeline() == null ? "" : m.timeline().value(),
                 at.received,
                 at.receiveLag,
@@ -148,40 +142,33 @@ public record MemberTable(
                 flowTags && !tags.equals("") ? YamlText.flow(tags) : tags);
     }
 
-    private static boolean isDrained(@Nullable ClusterHealth verdict, String member) {
-        return verdict != null
-                && verdict.reasons().stream()
-                        .anyMatch(r ->
-                                member.equals(r.member())
-                                        && r.alarm().code().equals("member_away"));
-    }
-
-    private List<Object> missingRow(ClusterSnapshot view, String name, String state, int columns) {
-        List<Object> row =
-                new ArrayList<>(
-                        List.of(
-                                cluster,
-                                view.group() == null ? "" : view.group(),
-                                "",
-                                name,
-                                "",
-                                "",
-                                state));
-        row.addAll(Collections.nCopies(columns - row.size(), ""));
+    private List<Object> missingRow(ClusterSnapshot view, String name) {
+        String state = hasReason(view, name, "member_away") ? "drained" : "missing";
+        Object number = view.group() == null ? "" : view.group();
+        List<Object> row = new ArrayList<>(List.of(cluster, number, "", name, "", "", state));
+        row.addAll(Collections.nCopies(COLUMNS.size() - row.size(), ""));
         return row;
     }
 
-    /// Returns whether the member is a leader that is unreachable although its key says that it is
-    /// running. The keys of a failed host remain until they expire.
-    private boolean isUnreachableLeader(ClusterSnapshot view, MemberStatus member) {
+    /// Returns `unknown` for a leader that is unreachable although its key says that it is running.
+    /// The keys of a failed host remain until they expire.
+    private String state(ClusterSnapshot view, MemberStatus member) {
+        String name = member.name().value();
+        if (hasReason(view, name, "member_away")) {
+            return "drained";
+        }
+        return view.isLeader(member)
+                        && member.isRunning()
+                        && hasReason(view, name, "member_unreachable")
+                ? "unknown"
+                : view.state(member);
+    }
+
+    private boolean hasReason(ClusterSnapshot view, String member, String code) {
         ClusterHealth verdict = health.get(view);
         return verdict != null
-                && view.isLeader(member)
-                && member.isRunning()
                 && verdict.reasons().stream()
-                        .anyMatch(r ->
-                                member.name().value().equals(r.member())
-                                        && r.alarm().code().equals("member_unreachable"));
+                        .anyMatch(r -> member.equals(r.member()) && r.alarm().code().equals(code));
     }
 
     private boolean portsAreNeeded() {
@@ -194,13 +181,9 @@ public record MemberTable(
     }
 
     private static String title(String role) {
-        StringBuilder out = new StringBuilder();
-        for (String word : role.split("_", -1)) {
-            out.append(out.isEmpty() ? "" : " ")
-                    .append(word.substring(0, 1).toUpperCase(java.util.Locale.ROOT));
-            out.append(word.substring(1));
-        }
-        return out.toString();
+        return Stream.of(role.split("_", -1))
+                .map(word -> word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1))
+                .collect(Collectors.joining(" "));
     }
 
     private static String reasons(MemberStatus member, boolean pretty) {
@@ -239,9 +222,7 @@ public record MemberTable(
             return " Citus cluster: " + cluster + " ";
         }
         String id =
-                switch (groups.isEmpty()
-                        ? new Initialization.Absent()
-                        : groups.getFirst().view().initialization()) {
+                switch (groups.getFirst().view().initialization()) {
                     case Initialization.Absent _ -> "uninitialized";
                     case Initialization.InProgress _ -> "initializing";
                     case Initialization.Done(var systemId) -> systemId.value();
@@ -302,11 +283,5 @@ public record MemberTable(
                 .filter(ClusterSnapshot::exists)
                 .forEach(view -> verdicts.put(view, client.health(view)));
         return new MemberTable(cluster, groups, citus, group, zone, verdicts);
-    }
-
-    /// Returns the lines below the table: maintenance mode, a scheduled switchover, progress and
-    /// alarms.
-    public String footer() {
-        return Footer.of(this);
     }
 }

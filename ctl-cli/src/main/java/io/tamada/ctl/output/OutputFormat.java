@@ -1,11 +1,11 @@
 package io.tamada.ctl.output;
 
 import io.tamada.dcs.Json;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /// The output formats for tables.
 public enum OutputFormat {
@@ -35,7 +35,7 @@ public enum OutputFormat {
     public String render(Table table, String header, boolean withoutEmpty, int width) {
         return switch (this) {
             case PRETTY -> PrettyTable.render(shown(table), header, width);
-            case TSV -> separated(withSingleLineCells(table), "\t");
+            case TSV -> tabSeparated(withSingleLineCells(table));
             case JSON -> Json.spaced(table.maps(withoutEmpty)) + "\n";
             case YAML, YML -> YamlText.of(table.maps(withoutEmpty)) + "\n";
         };
@@ -52,25 +52,19 @@ public enum OutputFormat {
     }
 
     /// A header line, then one line for each row.
-    public static String separated(Table table, String delimiter) {
+    public static String tabSeparated(Table table) {
         return separated(
-                table, delimiter, c -> c instanceof Map<?, ?> m ? YamlText.flow(m) : c.toString());
+                table, "\t", c -> c instanceof Map<?, ?> m ? YamlText.flow(m) : c.toString());
     }
 
     /// @param text renders a cell
     public static String separated(Table table, String delimiter, Function<Object, String> text) {
-        StringBuilder out = new StringBuilder();
-        out.append(
-                        table.columns().stream()
-                                .map(Table.Column::title)
-                                .collect(Collectors.joining(delimiter)))
-                .append('\n');
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                String.join(delimiter, table.columns().stream().map(Table.Column::title).toList()));
         for (List<Object> row : table.rows()) {
-            for (int i = 0; i < row.size(); i++) {
-                out.append(i == 0 ? "" : delimiter).append(text.apply(row.get(i)));
-            }
-            out.append('\n');
+            lines.add(String.join(delimiter, row.stream().map(text).toList()));
         }
-        return out.toString();
+        return String.join("\n", lines) + "\n";
     }
 }

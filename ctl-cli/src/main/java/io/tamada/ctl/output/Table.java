@@ -69,7 +69,7 @@ public record Table(List<Column> columns, List<List<Object>> rows) {
         return result;
     }
 
-    Table without(List<String> titles) {
+    public Table without(List<String> titles) {
         List<Integer> kept = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
             if (!titles.contains(columns.get(i).title())) {

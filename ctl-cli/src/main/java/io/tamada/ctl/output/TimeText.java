@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.TemporalAccessor;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,12 +22,12 @@ public final class TimeText {
 
     /// `2026-11-23 18:03:47`, in the operator's zone.
     public static String seconds(Instant timestamp, ZoneId zone) {
-        return format("uuuu-MM-dd HH:mm:ss", timestamp.atZone(zone).toOffsetDateTime());
+        return format("uuuu-MM-dd HH:mm:ss", timestamp.atZone(zone));
     }
 
     /// `2026-11-23 18:03:47.19800`, in the operator's zone.
     public static String precise(Instant timestamp, ZoneId zone) {
-        return format("uuuu-MM-dd HH:mm:ss.SSSSS", timestamp.atZone(zone).toOffsetDateTime());
+        return format("uuuu-MM-dd HH:mm:ss.SSSSS", timestamp.atZone(zone));
     }
 
     /// `2050-01-01T12:00:00+02:00`, in the operator's zone.
@@ -42,12 +43,10 @@ public final class TimeText {
 
     /// The time one hour from now, as an example for a prompt.
     public static String example(Instant now, ZoneId zone) {
-        return format(
-                "uuuu-MM-dd'T'HH:mm",
-                now.plus(Duration.ofHours(1)).atZone(zone).toOffsetDateTime());
+        return format("uuuu-MM-dd'T'HH:mm", now.plus(Duration.ofHours(1)).atZone(zone));
     }
 
-    private static String format(String pattern, OffsetDateTime timestamp) {
+    private static String format(String pattern, TemporalAccessor timestamp) {
         return DateTimeFormatter.ofPattern(pattern, Locale.ROOT).format(timestamp);
     }
 

@@ -3,10 +3,9 @@ package io.tamada.ctl.output;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The replication tree, in top-down order.
@@ -23,8 +22,7 @@ public final class Topology {
     }
 
     private final ClusterSnapshot view;
-    private final Set<MemberName> placed = new LinkedHashSet<>();
-    private final List<Placed> result = new ArrayList<>();
+    private final Map<MemberName, Placed> placed = new LinkedHashMap<>();
 
     private Topology(ClusterSnapshot view) {
         this.view = view;
@@ -45,17 +43,12 @@ public final class Topology {
         }
         // Members that replicate from each other in a cycle are placed under the root, so that all
         // are listed.
-        for (MemberStatus member : view.members()) {
-            if (!tree.placed.contains(member.name())) {
-                tree.place(member, 1);
-            }
-        }
-        return List.copyOf(tree.result);
+        view.members().forEach(member -> tree.place(member, 1));
+        return List.copyOf(tree.placed.values());
     }
 
     private void place(MemberStatus member, int depth) {
-        if (placed.add(member.name())) {
-            result.add(new Placed(member, depth));
+        if (placed.putIfAbsent(member.name(), new Placed(member, depth)) == null) {
             placeBelow(member, depth + 1);
         }
     }

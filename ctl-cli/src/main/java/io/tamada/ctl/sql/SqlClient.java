@@ -3,6 +3,7 @@ package io.tamada.ctl.sql;
 import io.tamada.client.ClientException;
 import io.tamada.client.ServerAddress;
 import io.tamada.ctl.CtlError;
+import io.tamada.ctl.output.Table;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.io.libpq.DriverSecurity;
 import io.tamada.io.libpq.LibpqEnvironment;
@@ -34,12 +35,12 @@ public record SqlClient(
         LibpqEnvironment environment) {
 
     private static final String CONNECT_SECONDS = "5";
-    private static final Result.Rows NOTHING = new Result.Rows(List.of(), List.of());
+    private static final Result.Rows NOTHING = new Result.Rows(Table.of(List.of(), List.of()));
 
     /// The result of a statement.
     public sealed interface Result {
         /// The rows of the last statement; no columns if it returned no result set.
-        record Rows(List<String> columns, List<List<@Nullable Object>> rows) implements Result {}
+        record Rows(Table table) implements Result {}
 
         /// @param code the SQLSTATE, or the error message if there is none
         record Failed(String code) implements Result {}
@@ -129,7 +130,7 @@ public record SqlClient(
             Result.Rows last = NOTHING;
             boolean hasRows = statement.execute(sql);
             while (hasRows || statement.getUpdateCount() >= 0) {
-                last = hasRows ? rows(statement) : NOTHING;
+                last = hasRows ? rows(statement.getResultSet()) : NOTHING;
                 hasRows = statement.getMoreResults();
             }
             return last;
@@ -138,26 +139,21 @@ public record SqlClient(
         }
     }
 
-    private static Result.Rows rows(Statement statement) throws SQLException {
-        try (ResultSet rows = statement.getResultSet()) {
-            return table(rows);
-        }
-    }
-
-    private static Result.Rows table(ResultSet rows) throws SQLException {
+    /// The statement closes the result set.
+    private static Result.Rows rows(ResultSet rows) throws SQLException {
         ResultSetMetaData meta = rows.getMetaData();
         List<String> titles = new ArrayList<>();
         for (int i = 1; i <= meta.getColumnCount(); i++) {
             titles.add(meta.getColumnLabel(i));
         }
-        List<List<@Nullable Object>> all = new ArrayList<>();
+        List<List<Object>> all = new ArrayList<>();
         while (rows.next()) {
-            List<@Nullable Object> row = new ArrayList<>(titles.size());
+            List<Object> row = new ArrayList<>(titles.size());
             for (int i = 1; i <= titles.size(); i++) {
-                row.add(SqlValues.of(rows, i));
+                row.add(Objects.requireNonNullElse(SqlValues.of(rows, i), Table.Missing.VALUE));
             }
             all.add(row);
         }
-        return new Result.Rows(titles, all);
+        return new Result.Rows(Table.of(titles, all));
     }
 }

@@ -13,8 +13,14 @@ public final class Executables {
 
     private Executables() {}
 
-    /// The first of these names that is in `PATH`.
-    public static Optional<String> firstOf(List<String> names, Map<String, String> environment) {
+    /// Returns the command in the environment variable, or else the first of these names that is in
+    /// `PATH`.
+    public static Optional<String> find(
+            String variable, List<String> names, Map<String, String> environment) {
+        String chosen = environment.getOrDefault(variable, "");
+        if (!chosen.isBlank()) {
+            return Optional.of(chosen);
+        }
         List<Path> directories =
                 Arrays.stream(environment.getOrDefault("PATH", "").split(File.pathSeparator, -1))
                         .filter(f -> !f.isEmpty())

@@ -5,7 +5,6 @@ import io.tamada.ctl.CtlError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 
 /// Shows a diff: colored and paged on a terminal, otherwise as plain text.
 public record Pager(Ctl ctl) {
@@ -18,12 +17,9 @@ public record Pager(Ctl ctl) {
             diff.forEach(console::line);
             return;
         }
-        Map<String, String> environment = ctl.host().environment();
         Colors colors = Colors.of(ctl.host());
         List<String> lines = diff.stream().map(line -> colored(line, colors)).toList();
-        String chosen = environment.getOrDefault("PAGER", "");
-        String pager =
-                chosen.isBlank() ? Executables.firstOf(DEFAULTS, environment).orElse("") : chosen;
+        String pager = Executables.find("PAGER", DEFAULTS, ctl.host().environment()).orElse("");
         if (pager.isEmpty() || !page(pager, lines)) {
             lines.forEach(console::line);
         }
