@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
@@ -164,22 +165,16 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             Deadline by,
             Function<Peer, List<MemberLogin.IdentityProbe>> probes)
             throws InterruptedException {
-        return all(
-                cluster,
-                peers,
-                by,
-                Retry.ONCE,
-                probes,
-                peer ->
-                        builder(peer.apiUrl(), "/failsafe")
-                                .header("Content-Type", "application/json")
-                                .method(method, HttpRequest.BodyPublishers.ofString(body)),
-                response ->
-                        PeerDocuments.consent(
-                                response.statusCode(),
-                                response.body(),
-                                response.headers().firstValue("lsn")),
-                Consent.Denied::new);
+        return new Round(cluster, by, Retry.ONCE, probes)
+                .ask(
+                        peers,
+                        peer -> json(peer, method, "/failsafe", BodyPublishers.ofString(body)),
+                        response ->
+                                PeerDocuments.consent(
+                                        response.statusCode(),
+                                        response.body(),
+                                        response.headers().firstValue("lsn")),
+                        Consent.Denied::new);
     }
 
     @Override
@@ -203,41 +198,26 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                 unused.add(peer);
             }
         }
-        if (unused.isEmpty() || threads.isShutdown()) {
-            return;
-        }
-        threads.execute(() -> {
-            try {
-                var _ =
-                        all(
-                                unused,
-                                Deadline.after(time, WARM_INTERVAL),
-                                peer -> builder(peer.apiUrl(), "/liveness").GET(),
-                                _ -> true,
-                                _ -> false);
-            } catch (InterruptedException e) {
-                // The client was closed.
-            }
-        });
+        inBackground(unused, WARM_INTERVAL, peer -> builder(peer.apiUrl(), "/liveness").GET());
     }
 
     @Override
     public void wake(Collection<Peer> peers) {
+        inBackground(
+                List.copyOf(peers),
+                WAKE_TIMEOUT,
+                peer -> builder(peer.apiUrl(), "/wakeup").POST(BodyPublishers.noBody()));
+    }
+
+    /// Sends a request to each peer, and ignores the responses.
+    private void inBackground(
+            List<Peer> peers, Duration timeout, Function<Peer, HttpRequest.Builder> request) {
         if (peers.isEmpty() || threads.isShutdown()) {
             return;
         }
-        List<Peer> all = List.copyOf(peers);
         threads.execute(() -> {
             try {
-                var _ =
-                        all(
-                                all,
-                                Deadline.after(time, WAKE_TIMEOUT),
-                                peer ->
-                                        builder(peer.apiUrl(), "/wakeup")
-                                                .POST(HttpRequest.BodyPublishers.noBody()),
-                                _ -> true,
-                                _ -> false);
+                var _ = all(peers, Deadline.after(time, timeout), request, _ -> true, _ -> false);
             } catch (InterruptedException e) {
                 // The client was closed.
             }
@@ -264,30 +244,26 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             @Nullable String body,
             Deadline by)
             throws InterruptedException {
-        return all(
-                        group,
+        var content = body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body);
+        return new Round(group, by, Retry.NEVER, _ -> List.of())
+                .ask(
                         List.of(to),
-                        by,
-                        Retry.NEVER,
-                        _ -> List.of(),
-                        peer ->
-                                builder(peer.apiUrl(), path)
-                                        .header("Content-Type", "application/json")
-                                        .method(
-                                                method,
-                                                body == null
-                                                        ? HttpRequest.BodyPublishers.noBody()
-                                                        : HttpRequest.BodyPublishers.ofString(
-                                                                body)),
-                        response ->
-                                new Reply.Answered(
-                                        response.statusCode(),
-                                        response.headers()
-                                                .firstValue("Content-Type")
-                                                .orElse("text/plain"),
-                                        response.body()),
+                        peer -> json(peer, method, path, content),
+                        HttpPeerClient::reply,
                         Reply.NoMemberResponse::new)
                 .getOrDefault(to.name(), new Reply.NoMemberResponse("not sent"));
+    }
+
+    private static Reply reply(HttpResponse<String> response) {
+        String type = response.headers().firstValue("Content-Type").orElse("text/plain");
+        return new Reply.Answered(response.statusCode(), type, response.body());
+    }
+
+    private static HttpRequest.Builder json(
+            Peer peer, String method, String path, HttpRequest.BodyPublisher body) {
+        return builder(peer.apiUrl(), path)
+                .header("Content-Type", "application/json")
+                .method(method, body);
     }
 
     /// @param path replaces the path of the URL; null to keep it
@@ -312,130 +288,119 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             Function<HttpResponse<String>, T> read,
             Function<String, T> failure)
             throws InterruptedException {
-        return all(cluster, peers, by, Retry.NEVER, _ -> List.of(), request, read, failure);
+        return new Round(cluster, by, Retry.NEVER, _ -> List.of())
+                .ask(peers, request, read, failure);
     }
 
-    /// Sends a request to every peer, waits until the deadline, and cancels the requests still in
-    /// flight.
-    ///
-    /// @param group what the identities of the peers have in common
-    private <T> Map<MemberName, T> all(
-            MemberIdentity group,
-            Collection<Peer> peers,
-            Deadline by,
-            Retry retry,
-            Function<Peer, List<MemberLogin.IdentityProbe>> probes,
-            Function<Peer, HttpRequest.Builder> request,
-            Function<HttpResponse<String>, T> read,
-            Function<String, T> failure)
-            throws InterruptedException {
-        Queue<CompletableFuture<?>> exchanges = new ConcurrentLinkedQueue<>();
-        Map<MemberName, CompletableFuture<HttpResponse<String>>> sent = new LinkedHashMap<>();
-        Map<MemberName, T> result = new LinkedHashMap<>();
-        try {
-            for (Peer peer : peers) {
-                lastRequestNanos.put(peer.name(), time.nanos());
-                try {
-                    // A slow DNS lookup for one peer must not delay the others.
-                    CompletableFuture<URI> found = UrlHost.forHttpClient(URI.create(peer.apiUrl()));
-                    exchanges.add(found);
-                    sent.put(
-                            peer.name(),
-                            found.thenCompose(url ->
-                                    sendTo(
-                                            group,
-                                            peer.name(),
-                                            request.apply(new Peer(peer.name(), url.toString())),
-                                            probes.apply(peer),
-                                            by,
-                                            retry,
-                                            exchanges)));
-                } catch (IllegalArgumentException e) {
-                    result.put(peer.name(), failure.apply("invalid API URL: " + peer.apiUrl()));
+    /// One request to each of several peers, with one deadline for all.
+    private final class Round {
+        private final MemberIdentity group;
+        private final Deadline by;
+        private final Retry retry;
+        private final Function<Peer, List<MemberLogin.IdentityProbe>> probes;
+
+        /// The lookups and requests that must be cancelled at the end.
+        private final Queue<CompletableFuture<?>> exchanges = new ConcurrentLinkedQueue<>();
+
+        /// @param group what the identities of the peers have in common
+        Round(
+                MemberIdentity group,
+                Deadline by,
+                Retry retry,
+                Function<Peer, List<MemberLogin.IdentityProbe>> probes) {
+            this.group = group;
+            this.by = by;
+            this.retry = retry;
+            this.probes = probes;
+        }
+
+        /// Sends a request to every peer, waits until the deadline, and cancels the requests still
+        /// in flight.
+        <T> Map<MemberName, T> ask(
+                Collection<Peer> peers,
+                Function<Peer, HttpRequest.Builder> request,
+                Function<HttpResponse<String>, T> read,
+                Function<String, T> failure)
+                throws InterruptedException {
+            Map<MemberName, CompletableFuture<HttpResponse<String>>> sent = new LinkedHashMap<>();
+            Map<MemberName, T> result = new LinkedHashMap<>();
+            try {
+                for (Peer peer : peers) {
+                    lastRequestNanos.put(peer.name(), time.nanos());
+                    try {
+                        // A slow DNS lookup for one peer must not delay the others.
+                        CompletableFuture<URI> found =
+                                UrlHost.forHttpClient(URI.create(peer.apiUrl()));
+                        exchanges.add(found);
+                        sent.put(peer.name(), found.thenCompose(url -> sendTo(peer, url, request)));
+                    } catch (IllegalArgumentException e) {
+                        result.put(peer.name(), failure.apply("invalid API URL: " + peer.apiUrl()));
+                    }
                 }
+                for (var each : sent.entrySet()) {
+                    result.put(each.getKey(), outcome(each.getValue(), by, read, failure));
+                }
+                return result;
+            } finally {
+                exchanges.forEach(exchange -> exchange.cancel(true));
             }
-            for (Map.Entry<MemberName, CompletableFuture<HttpResponse<String>>> e :
-                    sent.entrySet()) {
-                result.put(e.getKey(), outcome(e.getValue(), by, read, failure));
+        }
+
+        /// Sends a request to one member at its resolved URL. Fails with
+        /// [UnidentifiedServerException] if another server responds there.
+        private CompletableFuture<HttpResponse<String>> sendTo(
+                Peer peer, URI url, Function<Peer, HttpRequest.Builder> requests) {
+            HttpRequest.Builder request = requests.apply(new Peer(peer.name(), url.toString()));
+            MemberLogin.RequestSender sender =
+                    each -> send(HttpRequest.newBuilder(each, (_, _) -> true), by, retry);
+            MemberIdentity wanted = group.named(peer.name());
+            if (group.equals(MemberIdentity.UNKNOWN)) {
+                return login.send(request.build(), wanted, sender, probes.apply(peer));
             }
-            return result;
-        } finally {
-            exchanges.forEach(exchange -> exchange.cancel(true));
+            request.header(MemberIdentity.HEADER, wanted.header());
+            return login.send(request.build(), wanted, sender, probes.apply(peer))
+                    .thenCompose(response ->
+                            responder(response)
+                                    .thenApply(found -> {
+                                        if (response.statusCode() == MemberIdentity.MISDIRECTED
+                                                || found.contradicts(wanted)) {
+                                            throw new UnidentifiedServerException(
+                                                    wanted.misdirectedMessage());
+                                        }
+                                        return response;
+                                    }));
         }
-    }
 
-    /// Sends a request to one member. Fails with [UnidentifiedServerException] if another server
-    /// responds at the member's address.
-    private CompletableFuture<HttpResponse<String>> sendTo(
-            MemberIdentity group,
-            MemberName member,
-            HttpRequest.Builder request,
-            List<MemberLogin.IdentityProbe> probes,
-            Deadline by,
-            Retry retry,
-            Queue<CompletableFuture<?>> exchanges) {
-        MemberLogin.RequestSender sender =
-                each -> send(HttpRequest.newBuilder(each, (_, _) -> true), by, retry, exchanges);
-        MemberIdentity wanted = group.named(member);
-        if (group.equals(MemberIdentity.UNKNOWN)) {
-            return login.send(request.build(), wanted, sender, probes);
+        /// Returns the identity of the server that responded. Patroni and earlier releases ignore
+        /// the recipient header, so their status is requested if necessary.
+        private CompletableFuture<MemberIdentity> responder(HttpResponse<String> response) {
+            MemberIdentity stated = MemberIdentity.ofStatus(response.body());
+            if (!stated.equals(MemberIdentity.UNKNOWN)
+                    || response.headers().firstValue(MemberIdentity.HEADER).isPresent()
+                    || !UNIDENTIFIED_PATHS.contains(response.uri().getPath())) {
+                return CompletableFuture.completedFuture(stated);
+            }
+            // Wait for only half the remaining time. Patroni queries PostgreSQL for its status, and
+            // a hung server must not keep the primary from getting consent.
+            Deadline half = by.within(by.remaining().dividedBy(2));
+            return send(builder(response.uri().toString(), "/patroni").GET(), half, Retry.NEVER)
+                    .thenApply(status -> MemberIdentity.ofStatus(status.body()))
+                    .exceptionally(_ -> MemberIdentity.UNKNOWN);
         }
-        return login.send(
-                        request.header(MemberIdentity.HEADER, wanted.header()).build(),
-                        wanted,
-                        sender,
-                        probes)
-                .thenCompose(response ->
-                        responder(response, by, exchanges)
-                                .thenApply(found -> {
-                                    if (response.statusCode() == MemberIdentity.MISDIRECTED
-                                            || found.contradicts(wanted)) {
-                                        throw new UnidentifiedServerException(
-                                                wanted.misdirectedMessage());
-                                    }
-                                    return response;
-                                }));
-    }
 
-    /// Returns the identity of the server that responded. Patroni and earlier releases ignore the
-    /// recipient header, so their status is requested if necessary.
-    private CompletableFuture<MemberIdentity> responder(
-            HttpResponse<String> response, Deadline by, Queue<CompletableFuture<?>> exchanges) {
-        MemberIdentity stated = MemberIdentity.ofStatus(response.body());
-        if (!stated.equals(MemberIdentity.UNKNOWN)
-                || response.headers().firstValue(MemberIdentity.HEADER).isPresent()
-                || !UNIDENTIFIED_PATHS.contains(response.uri().getPath())) {
-            return CompletableFuture.completedFuture(stated);
+        private CompletableFuture<HttpResponse<String>> send(
+                HttpRequest.Builder request, Deadline until, Retry again) {
+            Duration left = until.remaining();
+            request.timeout(left.isZero() ? Duration.ofNanos(1) : left);
+            var exchange = client.start(request.build(), BODY_BYTES_MAX);
+            exchanges.add(exchange);
+            return again == Retry.NEVER
+                    ? exchange
+                    : exchange.exceptionallyCompose(problem ->
+                            isLostConnection(problem) && !until.hasPassed()
+                                    ? send(request, until, Retry.NEVER)
+                                    : CompletableFuture.failedFuture(problem));
         }
-        // Wait for only half the remaining time. Patroni queries PostgreSQL for its status, and a
-        // hung server must not keep the primary from getting consent.
-        return send(
-                        builder(response.uri().toString(), "/patroni").GET(),
-                        by.within(by.remaining().dividedBy(2)),
-                        Retry.NEVER,
-                        exchanges)
-                .thenApply(status -> MemberIdentity.ofStatus(status.body()))
-                .exceptionally(_ -> MemberIdentity.UNKNOWN);
-    }
-
-    /// @param exchanges receives the requests that must be cancelled
-    private CompletableFuture<HttpResponse<String>> send(
-            HttpRequest.Builder request,
-            Deadline by,
-            Retry retry,
-            Queue<CompletableFuture<?>> exchanges) {
-        Duration left = by.remaining();
-        CompletableFuture<HttpResponse<String>> exchange =
-                client.start(
-                        request.timeout(left.isZero() ? Duration.ofNanos(1) : left).build(),
-                        BODY_BYTES_MAX);
-        exchanges.add(exchange);
-        return retry == Retry.NEVER
-                ? exchange
-                : exchange.exceptionallyCompose(problem ->
-                        isLostConnection(problem) && !by.hasPassed()
-                                ? send(request, by, Retry.NEVER, exchanges)
-                                : CompletableFuture.failedFuture(problem));
     }
 
     private static boolean isLostConnection(Throwable problem) {
