@@ -8,41 +8,35 @@ import java.util.List;
 /// periodically.
 public final class Allowlist {
 
-    private final Networks networks;
-    private final List<String> hosts;
+    private final List<Network> networks = new ArrayList<>();
+    private final List<String> hosts = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
     private final HostAddressCache names;
-    private final List<String> problems;
 
     public Allowlist(List<String> entries, HostAddressCache names) {
-        List<Networks.Network> literals = new ArrayList<>();
-        List<String> others = new ArrayList<>();
-        List<String> found = new ArrayList<>();
+        this.names = names;
         for (String entry : entries) {
-            Networks.Network literal = Networks.literal(entry);
+            Network literal = Network.literal(entry);
             if (literal != null) {
-                literals.add(literal);
+                networks.add(literal);
             } else if (entry.indexOf('/') >= 0) {
-                found.add(
+                problems.add(
                         "restapi.allowlist: '"
                                 + entry
                                 + "' is not a network of the form 10.0.0.0/8; the entry matches no client");
             } else {
-                others.add(entry);
+                hosts.add(entry);
             }
         }
-        this.networks = new Networks(literals);
-        this.hosts = List.copyOf(others);
-        this.names = names;
-        this.problems = List.copyOf(found);
     }
 
     /// Returns a message for each invalid entry.
     public List<String> problems() {
-        return problems;
+        return List.copyOf(problems);
     }
 
     public boolean contains(InetAddress address) throws InterruptedException {
-        if (networks.contains(address)) {
+        if (networks.stream().anyMatch(network -> network.contains(address))) {
             return true;
         }
         for (String host : hosts) {

@@ -45,7 +45,7 @@ public final class Authorization {
     private final MemberHosts memberHosts;
     private final List<Credentials> accepted;
     private final Allowlist allowed;
-    private final MemberAddresses members;
+    private final HostAddressCache names;
     private final OriginValidator origins;
     private final AuthRateLimiter rateLimiter;
 
@@ -62,7 +62,7 @@ public final class Authorization {
         this.accepted = accepted;
         this.publicConfig = publicConfig;
         this.memberHosts = memberHosts;
-        this.members = new MemberAddresses(names);
+        this.names = names;
         this.allowed = new Allowlist(settings.allowlist(), names);
         this.origins = new OriginValidator(settings);
         this.rateLimiter = rateLimiter;
@@ -126,8 +126,9 @@ public final class Authorization {
         if (header == null) {
             return unauthorized(request, "no auth header received");
         }
+        // Password guessing from a member's host must not block that member's failsafe requests.
         if (rateLimiter.isLimited(request.remote())
-                && !isFailsafeFromMember(accessLevel, request, view)) {
+                && !(accessLevel == AccessLevel.FAILSAFE && isFromMember(request, view))) {
             return Response.text(
                             429,
                             "too many failed authentication attempts from this address; try again later")
@@ -140,13 +141,10 @@ public final class Authorization {
         return unauthorized(request, "not authenticated");
     }
 
-    /// Password guessing from a member's host must not block that member's failsafe requests.
-    private boolean isFailsafeFromMember(
-            AccessLevel accessLevel, Request request, @Nullable ClusterView view)
+    private boolean isFromMember(Request request, @Nullable ClusterView view)
             throws InterruptedException {
-        return accessLevel == AccessLevel.FAILSAFE
-                && view != null
-                && members.includes(request.remote(), view);
+        return view != null
+                && new Allowlist(MemberAddresses.ofAgents(view), names).contains(request.remote());
     }
 
     private boolean isFromAllowedAddress(
@@ -158,7 +156,7 @@ public final class Authorization {
                         && (!byMembers || accessLevel == AccessLevel.FAILSAFE);
         return unrestricted
                 || allowed.contains(request.remote())
-                || (byMembers && view != null && members.includes(request.remote(), view));
+                || (byMembers && isFromMember(request, view));
     }
 
     /// Returns a 401 response. The console asks for the password itself, so it gets an

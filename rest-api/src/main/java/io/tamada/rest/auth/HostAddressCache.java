@@ -42,7 +42,7 @@ public final class HostAddressCache {
     ///
     /// @param host a name or a literal address
     public List<InetAddress> of(String host) throws InterruptedException {
-        InetAddress literal = Networks.address(host);
+        InetAddress literal = Network.address(host);
         if (literal != null) {
             return List.of(literal);
         }
@@ -63,7 +63,7 @@ public final class HostAddressCache {
 
     /// Like [#of], but returns immediately, and leaves a lookup that is due to the background.
     List<InetAddress> lastKnown(String host) {
-        InetAddress literal = Networks.address(host);
+        InetAddress literal = Network.address(host);
         if (literal != null) {
             return List.of(literal);
         }

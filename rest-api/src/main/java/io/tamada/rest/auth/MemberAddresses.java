@@ -3,32 +3,20 @@ package io.tamada.rest.auth;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.io.host.UrlHost;
-import java.net.InetAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Resolves the source addresses of the cluster members.
+/// Finds the hosts from which the cluster members send their requests.
 public final class MemberAddresses {
 
-    private final HostAddressCache names;
+    private MemberAddresses() {}
 
-    MemberAddresses(HostAddressCache names) {
-        this.names = names;
-    }
-
-    /// Returns true if a member in the view has this address.
-    boolean includes(InetAddress address, ClusterView view) throws InterruptedException {
-        List<String> hosts =
-                withFailsafeList(
-                        hosts(view.members().values().stream().map(MemberStatus::apiUrl)), view);
-        for (String host : hosts) {
-            if (names.of(host).contains(address)) {
-                return true;
-            }
-        }
-        return false;
+    /// Returns the hosts of the members' REST APIs, and those of the failsafe list.
+    static List<String> ofAgents(ClusterView view) {
+        return withFailsafeList(
+                hosts(view.members().values().stream().map(MemberStatus::apiUrl)), view);
     }
 
     /// Returns the hosts of the members' REST APIs and servers.

@@ -3,11 +3,13 @@ package io.tamada.rest.auth;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.MemberRelay;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.Executor;
@@ -74,34 +76,24 @@ public final class MemberHosts {
 
     /// Reads a member's status at its published address.
     public MemberReport status(Peer member) throws InterruptedException {
+        Deadline by = Deadline.after(node.time(), TIMEOUT);
         return MemberReport.parse(
-                read(
-                        relay(),
-                        member,
-                        "/patroni?cached=true",
-                        statusRequests,
-                        Deadline.after(node.time(), TIMEOUT)));
+                read(relay(), member, "/patroni?cached=true", statusRequests, by));
     }
 
     private boolean isClaimed(InetAddress address, ClusterView view, MemberRelay relay)
             throws InterruptedException {
-        List<Peer> members =
-                view.members().values().stream()
-                        .<Peer>mapMulti((member, found) -> {
-                            String url = member.apiUrl();
-                            if (url != null) {
-                                found.accept(new Peer(member.name(), url));
-                            }
-                        })
-                        .toList();
         Deadline by = Deadline.after(node.time(), TIMEOUT);
+        String path = OwnHost.requestPath(address);
         CompletionService<String> answers = new ExecutorCompletionService<>(threads);
-        for (Peer member : members) {
-            var _ =
-                    answers.submit(() ->
-                            read(relay, member, OwnHost.requestPath(address), addressRequests, by));
+        List<Future<String>> asked = new ArrayList<>();
+        for (MemberStatus member : view.members().values()) {
+            if (member.apiUrl() != null) {
+                Peer peer = new Peer(member.name(), member.apiUrl());
+                asked.add(answers.submit(() -> read(relay, peer, path, addressRequests, by)));
+            }
         }
-        for (Peer _ : members) {
+        for (Future<String> _ : asked) {
             Future<String> answer = answers.poll(by.remaining().toNanos(), TimeUnit.NANOSECONDS);
             if (answer != null
                     && answer.state() == Future.State.SUCCESS

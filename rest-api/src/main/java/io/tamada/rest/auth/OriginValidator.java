@@ -13,13 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Any page that an operator opens can make the browser send requests from inside the network, with
 /// the browser's stored passwords and certificates. Only the browser's headers identify that page.
-final class OriginValidator {
-
-    private final RestSettings settings;
-
-    OriginValidator(RestSettings settings) {
-        this.settings = settings;
-    }
+record OriginValidator(RestSettings settings) {
 
     /// Returns the error response, or null if the request is not from a browser or its origin is
     /// allowed.
@@ -66,7 +60,7 @@ final class OriginValidator {
     /// IP addresses and names without a dot cannot be registered in public DNS.
     private boolean isOwn(String name) {
         return name.indexOf('.') < 0
-                || Networks.address(name) != null
+                || Network.address(name) != null
                 || name.equalsIgnoreCase(settings.connectAddress().host())
                 || name.equalsIgnoreCase(settings.listen().host());
     }

@@ -35,7 +35,7 @@ public final class OwnHost {
 
     public static Response handle(Request request) {
         String text = request.parameter(ADDRESS);
-        InetAddress address = text == null ? null : Networks.address(text);
+        InetAddress address = text == null ? null : Network.address(text);
         return address == null
                 ? Response.text(400, ADDRESS + " must be an IP address")
                 : Response.json(200, Map.of(OWN, has(address)));
