@@ -3,7 +3,6 @@ package io.tamada.rest.format;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
-import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.TimelineHistory;
@@ -105,8 +104,7 @@ public final class ClusterJson {
     }
 
     private static String role(MemberStatus member, ClusterView view, ClusterSettings settings) {
-        if (view.leader() instanceof LeaderKey.HeldBy(var holder, _, _)
-                && holder.equals(member.name())) {
+        if (view.leader().isHeldBy(member.name())) {
             return settings.isStandbyCluster()
                     ? "standby_leader"
                     : member.isPromoting() ? "promoted" : "leader";

@@ -24,14 +24,8 @@ public final class JournalJson {
 
         /// @return null if a bound is neither a sequence number nor a timestamp
         public static @Nullable Span parse(@Nullable String since, @Nullable String until) {
-            Bound from =
-                    since == null
-                            ? new Bound(-1, Instant.MIN)
-                            : Bound.parse(since, -1, Instant.MIN);
-            Bound to =
-                    until == null
-                            ? new Bound(Long.MAX_VALUE, Instant.MAX)
-                            : Bound.parse(until, Long.MAX_VALUE, Instant.MAX);
+            Bound from = new Bound(-1, Instant.MIN).narrowedTo(since);
+            Bound to = new Bound(Long.MAX_VALUE, Instant.MAX).narrowedTo(until);
             return from == null || to == null ? null : new Span(from, to);
         }
 
@@ -46,14 +40,17 @@ public final class JournalJson {
     /// A bound on either the sequence number or the time. The other component is unbounded.
     record Bound(long sequence, Instant at) {
 
-        private static @Nullable Bound parse(String text, long farSequence, Instant farTime) {
+        /// Returns this open bound with the component that the text gives; null if it is invalid.
+        private @Nullable Bound narrowedTo(@Nullable String text) {
+            if (text == null) {
+                return this;
+            }
             try {
                 // A plus sign that was not escaped arrives as a space.
                 return text.chars().allMatch(c -> c >= '0' && c <= '9')
-                        ? new Bound(Long.parseLong(text), farTime)
+                        ? new Bound(Long.parseLong(text), at)
                         : new Bound(
-                                farSequence,
-                                OffsetDateTime.parse(text.replace(' ', '+')).toInstant());
+                                sequence, OffsetDateTime.parse(text.replace(' ', '+')).toInstant());
             } catch (NumberFormatException | DateTimeException e) {
                 return null;
             }

@@ -10,6 +10,7 @@ import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Metric;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.internal.MemberTags;
@@ -37,6 +38,8 @@ public final class MetricsText {
 
     private final StringBuilder out = new StringBuilder(8192);
     private final List<Metric> samples = new ArrayList<>();
+    // The metric whose samples are being added.
+    private String name = "";
     private String help = "";
     private boolean isCounter;
     private final HaStatus status;
@@ -92,8 +95,9 @@ public final class MetricsText {
         Lsn location =
                 status.postgres() instanceof LocalPostgres.Primary p ? p.position() : Lsn.ZERO;
         String streaming = standby == null ? null : standby.replicationState();
+        String version = ProductVersion.padded(ProductVersion.COMPATIBLE);
 
-        gauge("patroni_version", "Compatible Patroni version, with two digits per part.", padded());
+        gauge("patroni_version", "Compatible Patroni version, with two digits per part.", version);
         gauge(
                 "patroni_postgres_running",
                 "1 if PostgreSQL is running and responding.",
@@ -195,15 +199,9 @@ public final class MetricsText {
     }
 
     private void state() {
-        head("patroni_postgres_state", "State of PostgreSQL as a number.", STATES, "gauge");
-        boolean known = !(status.postgres() instanceof LocalPostgres.Unresponsive) || !isRunning();
-        sample(
-                "patroni_postgres_state",
-                Integer.toString(known ? STATE_ORDER.indexOf(status.state()) : -1));
-    }
-
-    private boolean isRunning() {
-        return status.state() == PostgresState.RUNNING;
+        head("patroni_postgres_state", "State of PostgreSQL as a number.", STATES + "\n", "gauge");
+        boolean known = !StatusFacts.state(status).equals("unknown");
+        sample(Integer.toString(known ? STATE_ORDER.indexOf(status.state()) : -1));
     }
 
     private void addTamadaMetrics() {
@@ -216,6 +214,7 @@ public final class MetricsText {
                 "Time since the last successful DCS read; -1 before the first one.",
                 status.view() == null ? "-1" : seconds(now - status.viewAtNanos()));
         Long expiry = status.leaseExpiryNanos();
+        long ttl = status.settings().timings().ttl().toNanos();
         gauge(
                 "tamada_lease_remaining_seconds",
                 "Time until the leader lease expires; 0 if this member does not hold it.",
@@ -223,7 +222,7 @@ public final class MetricsText {
         gauge(
                 "tamada_lease_age_seconds",
                 "Time since the leader lease was last renewed; 0 if this member does not hold it.",
-                expiry == null ? "0" : seconds(Math.max(0, now - (expiry - ttlNanos()))));
+                expiry == null ? "0" : seconds(Math.max(0, now - (expiry - ttl))));
         gauge(
                 "tamada_turn_age_seconds",
                 "Time since the last HA cycle ended.",
@@ -249,28 +248,19 @@ public final class MetricsText {
                 journalEntries);
         walGaps();
         drained();
-        head(
-                "tamada_decisions_total",
-                "Number of decisions since startup, by rule.",
-                "",
-                "counter");
-        for (Map.Entry<String, Long> e : new TreeMap<>(status.decisionsByRule()).entrySet()) {
-            sample("tamada_decisions_total", Long.toString(e.getValue()), "rule", e.getKey());
-        }
+        counter("tamada_decisions_total", "Number of decisions since startup, by rule.");
+        new TreeMap<>(status.decisionsByRule())
+                .forEach((rule, count) -> sample(count.toString(), "rule", rule));
     }
 
     private void alarms(List<Alarm> alarms) {
-        String name = "tamada_alarm_active";
-        head(
-                name,
-                "1 for each kind of alarm that this member has, by code and severity.",
-                "",
-                "gauge");
+        gauge(
+                "tamada_alarm_active",
+                "1 for each kind of alarm that this member has, by code and severity.");
         alarms.stream()
                 .map(a -> List.of(a.code(), a.severity().text()))
                 .distinct()
-                .forEach(kind ->
-                        sample(name, "1", "code", kind.getFirst(), "severity", kind.getLast()));
+                .forEach(kind -> sample("1", "code", kind.getFirst(), "severity", kind.getLast()));
     }
 
     private void verdict(ClusterHealth health) {
@@ -288,48 +278,29 @@ public final class MetricsText {
                 "tamada_failover_possible",
                 "1 if an automatic failover would succeed now.",
                 health.failover().isPossible());
-        String name = "tamada_cluster_reason";
-        head(
-                name,
-                "1 for each kind of reason why the cluster is not healthy, by code; without the notes.",
-                "",
-                "gauge");
+        gauge(
+                "tamada_cluster_reason",
+                "1 for each kind of reason why the cluster is not healthy, by code; without the notes.");
         health.reasons().stream()
                 .filter(reason -> !reason.isNote())
                 .map(reason -> reason.alarm().code())
                 .distinct()
-                .forEach(code -> sample(name, "1", "code", code));
+                .forEach(code -> sample("1", "code", code));
     }
 
     private void addCycleMetrics(TurnTimes times) {
         counter("tamada_turns_total", "Number of HA cycles since startup.", times.cycles());
-        head(
-                "tamada_turn_seconds_total",
-                "Time spent in HA cycles since startup, by phase.",
-                "",
-                "counter");
-        phase("look", times.observing());
-        phase("decide", times.deciding());
-        phase("act", times.acting());
-        phase("publish", times.publishing());
-    }
-
-    private void phase(String name, Duration taken) {
-        sample("tamada_turn_seconds_total", seconds(taken.toNanos()), "phase", name);
-    }
-
-    private long ttlNanos() {
-        return status.settings().timings().ttl().toNanos();
+        counter("tamada_turn_seconds_total", "Time spent in HA cycles since startup, by phase.");
+        sample(seconds(times.observing().toNanos()), "phase", "look");
+        sample(seconds(times.deciding().toNanos()), "phase", "decide");
+        sample(seconds(times.acting().toNanos()), "phase", "act");
+        sample(seconds(times.publishing().toNanos()), "phase", "publish");
     }
 
     private void drained() {
-        head(
-                "tamada_member_drained",
-                "1 for each member that is drained, also while it is away.",
-                "",
-                "gauge");
+        gauge("tamada_member_drained", "1 for each member that is drained, also while it is away.");
         MemberTags.drained(status.settings().document())
-                .forEach(name -> sample("tamada_member_drained", "1", "member", name.value()));
+                .forEach(member -> sample("1", "member", member.value()));
     }
 
     /// Adds the replication lag of each member. It is omitted while the DCS is unreachable, because
@@ -340,26 +311,15 @@ public final class MetricsText {
             return;
         }
         Lsn end = StatusFacts.clusterPosition(status, now);
-        head(
+        gauge(
                 "tamada_member_wal_gap_bytes",
-                "Replication lag of a member in bytes, based on its last published position.",
-                "",
-                "gauge");
-        view.members()
-                .forEach((name, member) -> {
-                    Lsn position = member.position();
-                    if (position != null) {
-                        sample(
-                                "tamada_member_wal_gap_bytes",
-                                Long.toString(Math.max(0, end.minus(position))),
-                                "member",
-                                name.value());
-                    }
-                });
-    }
-
-    private static String padded() {
-        return ProductVersion.padded(ProductVersion.COMPATIBLE);
+                "Replication lag of a member in bytes, based on its last published position.");
+        for (MemberStatus member : view.members().values()) {
+            if (member.position() != null) {
+                long gap = Math.max(0, end.minus(member.position()));
+                sample(Long.toString(gap), "member", member.name().value());
+            }
+        }
     }
 
     private boolean hasRole(MemberRole role) {
@@ -379,27 +339,36 @@ public final class MetricsText {
     }
 
     private void gauge(String name, String help, String value) {
+        gauge(name, help);
+        sample(value);
+    }
+
+    /// Begins a gauge whose samples follow.
+    private void gauge(String name, String help) {
         head(name, help, "", "gauge");
-        sample(name, value);
     }
 
     private void counter(String name, String help, long value) {
-        head(name, help, "", "counter");
-        sample(name, Long.toString(value));
+        counter(name, help);
+        sample(Long.toString(value));
     }
 
+    /// Begins a counter whose samples follow.
+    private void counter(String name, String help) {
+        head(name, help, "", "counter");
+    }
+
+    /// @param comment whole lines that follow the help text
     private void head(String name, String help, String comment, String type) {
+        this.name = name;
         this.help = help;
         isCounter = type.equals("counter");
         out.append("# HELP ").append(name).append(' ').append(help).append('\n');
-        if (!comment.isEmpty()) {
-            out.append(comment).append('\n');
-        }
-        out.append("# TYPE ").append(name).append(' ').append(type).append('\n');
+        out.append(comment).append("# TYPE ").append(name).append(' ').append(type).append('\n');
     }
 
     /// @param more the names and values of further labels, alternately
-    private void sample(String name, String value, String... more) {
+    private void sample(String value, String... more) {
         Map<String, String> labels = new LinkedHashMap<>();
         labels.put("scope", status.scope());
         labels.put("name", status.member().name().value());

@@ -47,7 +47,12 @@ public final class StatusJson {
         doc.put("state", StatusFacts.state(status));
         switch (status.postgres()) {
             case LocalPostgres.Primary primary ->
-                    running(doc, status, primary.server(), primary(primary), now);
+                    running(
+                            doc,
+                            status,
+                            primary.server(),
+                            Map.of("location", primary.position().value()),
+                            now);
             case LocalPostgres.Standby standby ->
                     running(doc, status, standby.server(), standby(standby), now);
             case LocalPostgres.NoData _,
@@ -95,7 +100,7 @@ public final class StatusJson {
             Map<String, @Nullable Object> doc,
             HaStatus status,
             LocalPostgres.Server server,
-            Map<String, @Nullable Object> xlog,
+            Object xlog,
             long now) {
         doc.put("postmaster_start_time", TimeFormats.spaced(server.postmasterStart()));
         doc.put("role", StatusFacts.role(status).text());
@@ -111,12 +116,6 @@ public final class StatusJson {
         if (!server.senders().isEmpty()) {
             doc.put("replication", server.senders().stream().map(StatusJson::sender).toList());
         }
-    }
-
-    private static Map<String, @Nullable Object> primary(LocalPostgres.Primary primary) {
-        Map<String, @Nullable Object> xlog = new LinkedHashMap<>();
-        xlog.put("location", primary.position().value());
-        return xlog;
     }
 
     private static Map<String, @Nullable Object> standby(LocalPostgres.Standby standby) {
@@ -169,15 +168,13 @@ public final class StatusJson {
             boolean unfenced,
             List<String> absent,
             OwnTerm term) {
+        List<String> obstacles =
+                status.obstacles().stream().sorted().map(PromotionObstacle::code).toList();
         MemberExtras extras =
                 MemberExtras.builder()
                         .alarm(status.alarm())
                         .alarms(status.alarms())
-                        .obstacles(
-                                status.obstacles().stream()
-                                        .sorted()
-                                        .map(PromotionObstacle::code)
-                                        .toList())
+                        .obstacles(obstacles)
                         .lineage(status.lineage())
                         .build();
         return new TamadaSection(
