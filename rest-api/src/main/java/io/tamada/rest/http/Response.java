@@ -10,32 +10,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// An HTTP response, independent of the transport. Immutable, so that it can be sent many times.
-public final class Response {
+///
+/// @param body is not copied, and must not be modified
+/// @param stream the streaming body; null if the body is complete
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record Response(
+        int status,
+        String contentType,
+        byte[] body,
+        Map<String, String> headers,
+        @Nullable Stream stream) {
 
     private static final byte[] NOTHING = {};
     private static final String PLAIN = "text/plain; charset=utf-8";
 
-    private final int status;
-    private final String contentType;
-    private final byte[] body;
-    private final Map<String, String> headers;
-    private final @Nullable Stream stream;
-
-    private Response(
-            int status,
-            String contentType,
-            byte[] body,
-            Map<String, String> headers,
-            @Nullable Stream stream) {
-        this.status = status;
-        this.contentType = contentType;
-        this.body = body;
-        this.headers = headers;
-        this.stream = stream;
-    }
-
-    private Response(int status, String contentType, byte[] body, Map<String, String> headers) {
-        this(status, contentType, body, headers, null);
+    private Response(int status, String contentType, byte[] body) {
+        this(status, contentType, body, Map.of(), null);
     }
 
     /// A body that continues until the client disconnects or the member stops.
@@ -54,11 +44,11 @@ public final class Response {
 
     /// Returns a response without a body.
     public static Response status(int status) {
-        return new Response(status, PLAIN, NOTHING, Map.of());
+        return new Response(status, PLAIN, NOTHING);
     }
 
     public static Response text(int status, String text) {
-        return new Response(status, PLAIN, text.getBytes(StandardCharsets.UTF_8), Map.of());
+        return new Response(status, PLAIN, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /// Returns the response to a command that was not carried out.
@@ -90,15 +80,12 @@ public final class Response {
     public static Response json(int status, @Nullable Object document) {
         Object tree = document instanceof Record bound ? JsonBinding.write(bound) : document;
         return new Response(
-                status,
-                "application/json",
-                Json.spaced(tree).getBytes(StandardCharsets.US_ASCII),
-                Map.of());
+                status, "application/json", Json.spaced(tree).getBytes(StandardCharsets.US_ASCII));
     }
 
     /// Returns a response with static content.
     public static Response bytes(String contentType, byte[] content) {
-        return new Response(200, contentType, content, Map.of());
+        return new Response(200, contentType, content);
     }
 
     /// Returns a streaming response, which can be used for one request only.
@@ -122,33 +109,11 @@ public final class Response {
     }
 
     public Response withoutBody() {
-        return body.length == 0 ? this : new Response(status, contentType, NOTHING, headers);
-    }
-
-    public int status() {
-        return status;
-    }
-
-    String contentType() {
-        return contentType;
-    }
-
-    Map<String, String> headers() {
-        return headers;
-    }
-
-    /// Returns the streaming body, or null if the body is complete.
-    @Nullable Stream stream() {
-        return stream;
+        return body.length == 0 ? this : new Response(status, contentType, NOTHING, headers, null);
     }
 
     int length() {
         return body.length;
-    }
-
-    /// Returns the body without copying it. The caller must not modify it.
-    byte[] body() {
-        return body;
     }
 
     public String bodyText() {

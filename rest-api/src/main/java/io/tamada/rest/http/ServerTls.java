@@ -30,28 +30,23 @@ public final class ServerTls {
         Path certfile = settings.certfile();
         Path keyfile = Objects.requireNonNullElse(settings.keyfile(), certfile);
         Path cafile = settings.cafile();
-        contexts =
-                new RenewingFiles<>(
-                        cafile == null
-                                ? List.of(certfile, keyfile)
-                                : List.of(certfile, keyfile, cafile),
-                        time,
-                        CHECK_INTERVAL,
-                        () -> {
-                            SSLContext loaded =
-                                    TlsManagers.context(
-                                            TlsManagers.keyManager(
-                                                    certfile, keyfile, settings.keyfilePassword()),
-                                            cafile == null
-                                                    ? null
-                                                    : TlsManagers.trustManager(cafile));
-                            expiry =
-                                    CertificateExpiry.end(
-                                            (X509Certificate)
-                                                    PemFiles.certificates(certfile).getFirst());
-                            return loaded;
-                        });
+        List<Path> files =
+                cafile == null ? List.of(certfile, keyfile) : List.of(certfile, keyfile, cafile);
+        contexts = new RenewingFiles<>(files, time, CHECK_INTERVAL, () -> load(settings, keyfile));
         context = TlsManagers.renewing(contexts);
+    }
+
+    private SSLContext load(RestSettings.Tls settings, Path keyfile) throws IOException {
+        Path certfile = settings.certfile();
+        SSLContext loaded =
+                TlsManagers.context(
+                        TlsManagers.keyManager(certfile, keyfile, settings.keyfilePassword()),
+                        settings.cafile() == null
+                                ? null
+                                : TlsManagers.trustManager(settings.cafile()));
+        expiry =
+                CertificateExpiry.end((X509Certificate) PemFiles.certificates(certfile).getFirst());
+        return loaded;
     }
 
     public SSLContext context() {
