@@ -12,7 +12,6 @@ import java.util.Objects;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /// Client-side TLS for requests to other members. Certificates and CA files renewed on disk apply
 /// to new connections without a restart.
@@ -22,12 +21,7 @@ final class ClientTls {
 
     /// @throws IOException if a file cannot be read; the message names the file and the cause
     static SSLContext context(PeerSettings settings, TimeSource time) throws IOException {
-        List<Path> files = new ArrayList<>();
-        Path certfile = settings.certfile();
-        if (certfile != null) {
-            files.add(certfile);
-            files.add(Objects.requireNonNullElse(settings.keyfile(), certfile));
-        }
+        List<Path> files = new ArrayList<>(keyFiles(settings));
         Path cafile = settings.cafile();
         if (cafile != null && settings.verification() != PeerSettings.Verification.NONE) {
             files.add(cafile);
@@ -37,19 +31,22 @@ final class ClientTls {
     }
 
     private static SSLContext load(PeerSettings settings) throws IOException {
-        KeyManager keys = keys(settings);
+        List<Path> own = keyFiles(settings);
+        KeyManager keys =
+                own.isEmpty()
+                        ? null
+                        : TlsManagers.keyManager(
+                                own.getFirst(), own.getLast(), settings.keyfilePassword());
         TrustManager trust = trust(settings);
         return TlsManagers.deferred(() -> TlsManagers.context(keys, trust));
     }
 
-    private static @Nullable KeyManager keys(PeerSettings settings) throws IOException {
+    /// Returns the files of the client certificate and of its key; empty without a certificate.
+    private static List<Path> keyFiles(PeerSettings settings) {
         Path certfile = settings.certfile();
         return certfile == null
-                ? null
-                : TlsManagers.keyManager(
-                        certfile,
-                        Objects.requireNonNullElse(settings.keyfile(), certfile),
-                        settings.keyfilePassword());
+                ? List.of()
+                : List.of(certfile, Objects.requireNonNullElse(settings.keyfile(), certfile));
     }
 
     private static TrustManager trust(PeerSettings settings) throws IOException {

@@ -50,9 +50,9 @@ public record PeerSettings(
     ///   value and the valid values
     public static PeerSettings of(ConfigDocument ctl, ConfigDocument restapi) {
         Credentials own = Credentials.of("ctl", ctl);
-        Path certfile = path(ctl, "certfile");
-        Path cacert = path(ctl, "cacert");
-        Path cafile = cacert != null ? cacert : path(restapi, "cafile");
+        Path certfile = RestSettings.path(ctl, "certfile");
+        Path cacert = RestSettings.path(ctl, "cacert");
+        Path cafile = cacert != null ? cacert : RestSettings.path(restapi, "cafile");
         boolean insecure =
                 Values.bool(ctl.at(AgentKeys.CTL_INSECURE.leaf()))
                         .orElse(AgentKeys.CTL_INSECURE.defaultValue());
@@ -61,7 +61,7 @@ public record PeerSettings(
         return new PeerSettings(
                 own != null ? own : Credentials.of("restapi", restapi),
                 certfile,
-                path(ctl, "keyfile"),
+                RestSettings.path(ctl, "keyfile"),
                 password == null ? null : password.toString(),
                 cafile,
                 verification(ctl, certfile != null ? Verification.CHAIN : withCa));
@@ -80,11 +80,6 @@ public record PeerSettings(
                     throw new IllegalArgumentException(
                             "ctl.verify_peers: '" + raw + "' is not none, chain or full");
         };
-    }
-
-    private static @Nullable Path path(ConfigDocument section, String key) {
-        Object raw = section.at(key);
-        return raw == null || raw.toString().isBlank() ? null : Path.of(raw.toString());
     }
 
     @Override

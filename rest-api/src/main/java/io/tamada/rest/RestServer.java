@@ -10,6 +10,7 @@ import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.operations.protocol.MemberIdentity;
 import io.tamada.rest.auth.AuthRateLimiter;
 import io.tamada.rest.auth.Authorization;
+import io.tamada.rest.auth.Authorization.AccessLevel;
 import io.tamada.rest.auth.HostAddressCache;
 import io.tamada.rest.auth.MemberHosts;
 import io.tamada.rest.endpoint.HealthCheck;
@@ -128,19 +129,11 @@ public final class RestServer implements AutoCloseable {
                     () -> tlsOptional,
                     node.time(),
                     request -> handle(request, accessRules));
-        } catch (SocketException e) {
+        } catch (SocketException | UnresolvedAddressException e) {
+            String why =
+                    e instanceof SocketException ? Errors.text(e) : "the name does not resolve";
             throw new IOException(
-                    "restapi.listen: cannot listen on "
-                            + restSettings.listen()
-                            + ": "
-                            + Errors.text(e),
-                    e);
-        } catch (UnresolvedAddressException e) {
-            throw new IOException(
-                    "restapi.listen: cannot listen on "
-                            + restSettings.listen()
-                            + ": the name does not resolve",
-                    e);
+                    "restapi.listen: cannot listen on " + restSettings.listen() + ": " + why, e);
         }
     }
 
@@ -220,13 +213,11 @@ public final class RestServer implements AutoCloseable {
         MemberIdentity me =
                 MemberIdentity.ofCluster(status.scope(), status.view())
                         .named(status.member().name());
+        String misdirected = "The request is for another member or cluster";
         Response response =
                 me.contradicts(MemberIdentity.ofHeader(recipient))
                         ? withoutBodyForProbe(
-                                request,
-                                Response.text(
-                                        MemberIdentity.MISDIRECTED,
-                                        "The request is for another member or cluster"))
+                                request, Response.text(MemberIdentity.MISDIRECTED, misdirected))
                         : dispatch(request, accessRules);
         return response.with(MemberIdentity.HEADER, MemberIdentity.CHECKED);
     }
@@ -257,14 +248,10 @@ public final class RestServer implements AutoCloseable {
     /// authentication and the client has none.
     private Response health(HealthCheck check, Request request, Authorization accessRules)
             throws InterruptedException {
-        Response response = routes.health(check, request);
-        return accessRules.refusal(
-                                Authorization.AccessLevel.READS_DETAILS,
-                                request,
-                                node.status().view())
-                        == null
-                ? response
-                : response.withoutBody();
+        Response response = routes.reads().health(check, request);
+        Response refusal =
+                accessRules.refusal(AccessLevel.READS_DETAILS, request, node.status().view());
+        return refusal == null ? response : response.withoutBody();
     }
 
     private Response authorizeAndHandle(
@@ -280,9 +267,7 @@ public final class RestServer implements AutoCloseable {
         }
         boolean isOperator =
                 !route.forOperators().equals(route.endpoint())
-                        && accessRules.refusal(
-                                        Authorization.AccessLevel.CHANGES_STATE, request, view)
-                                == null;
+                        && accessRules.refusal(AccessLevel.CHANGES_STATE, request, view) == null;
         return requestLimiter.handle(
                 isOperator ? new Routes.Route(route.accessLevel(), route.forOperators()) : route,
                 request);

@@ -8,7 +8,6 @@ import io.tamada.rest.http.CipherSuites;
 import io.tamada.rest.internal.ProductVersion;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -130,19 +129,7 @@ public record RestSettings(
 
     /// Returns settings for plain HTTP on this address. Only the members' hosts may change state.
     public static RestSettings on(HostPort listen) {
-        return new RestSettings(
-                listen,
-                listen,
-                null,
-                null,
-                List.of(),
-                false,
-                false,
-                Map.of(),
-                tokens(ConfigDocument.EMPTY),
-                (int) AgentKeys.RESTAPI_REQUEST_QUEUE_SIZE.defaultValue(),
-                Limits.DEFAULT,
-                Set.of());
+        return of(ConfigDocument.EMPTY.with("listen", listen.toString()));
     }
 
     /// Returns the URL that this member publishes as `api_url` for other members.
@@ -259,28 +246,29 @@ public record RestSettings(
     }
 
     private static Map<String, String> headers(ConfigDocument section, boolean tls) {
+        Map<String, String> result = headers(section, "http_extra_headers");
+        if (tls) {
+            result.putAll(headers(section, "https_extra_headers"));
+        }
+        return result;
+    }
+
+    private static Map<String, String> headers(ConfigDocument section, String key) {
+        Object raw = section.at(key);
+        if (raw != null && !(raw instanceof Map<?, ?>)) {
+            throw invalidSetting(key, raw, "a mapping of header names to values");
+        }
         Map<String, String> result = new LinkedHashMap<>();
-        for (String key :
-                tls
-                        ? List.of("http_extra_headers", "https_extra_headers")
-                        : List.of("http_extra_headers")) {
-            Object raw = section.at(key);
-            if (raw != null && !(raw instanceof Map<?, ?>)) {
-                throw invalidSetting(key, raw, "a mapping of header names to values");
+        for (String name : section.section(key).root().keySet()) {
+            String text = String.valueOf(section.at(key, name));
+            if (!name.matches("[!#$%&'*+.^_`|~0-9A-Za-z-]+")
+                    || !text.matches("[\\t\\x20-\\x7e]*")) {
+                throw invalidSetting(
+                        key + "." + name,
+                        text,
+                        "a single-line header of printable ASCII characters");
             }
-            section.section(key)
-                    .root()
-                    .forEach((name, value) -> {
-                        String text = String.valueOf(value);
-                        if (!name.matches("[!#$%&'*+.^_`|~0-9A-Za-z-]+")
-                                || !text.matches("[\\t\\x20-\\x7e]*")) {
-                            throw invalidSetting(
-                                    key + "." + name,
-                                    text,
-                                    "a single-line header of printable ASCII characters");
-                        }
-                        result.put(name, text);
-                    });
+            result.put(name, text);
         }
         return result;
     }
@@ -300,18 +288,15 @@ public record RestSettings(
 
     private static List<String> texts(ConfigDocument section, String key, String allowed) {
         Object raw = section.at(key);
-        List<String> result = new ArrayList<>();
-        switch (raw) {
-            case null -> {}
-            case List<?> list -> list.forEach(item -> result.add(String.valueOf(item).strip()));
-            case String text when !text.isBlank() ->
-                    result.addAll(List.of(text.strip().split("\\s*,\\s*")));
+        return switch (raw) {
+            case null -> List.of();
+            case List<?> list -> list.stream().map(item -> String.valueOf(item).strip()).toList();
+            case String text when !text.isBlank() -> List.of(text.strip().split("\\s*,\\s*"));
             default -> throw invalidSetting(key, raw, allowed);
-        }
-        return result;
+        };
     }
 
-    private static @Nullable Path path(ConfigDocument section, String key) {
+    static @Nullable Path path(ConfigDocument section, String key) {
         Object raw = section.at(key);
         return raw == null || raw.toString().isBlank() ? null : Path.of(raw.toString());
     }

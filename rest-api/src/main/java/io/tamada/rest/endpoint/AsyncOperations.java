@@ -98,16 +98,14 @@ public final class AsyncOperations implements AutoCloseable {
     /// Returns null if the table is full of running operations.
     private synchronized @Nullable Long add(Request request) {
         if (entries.size() >= KEPT_MAX) {
-            Long done =
+            var done =
                     entries.entrySet().stream()
                             .filter(e -> e.getValue().answer() != null)
-                            .map(Map.Entry::getKey)
-                            .findFirst()
-                            .orElse(null);
-            if (done == null) {
+                            .findFirst();
+            if (done.isEmpty()) {
                 return null;
             }
-            entries.remove(done);
+            entries.remove(done.get().getKey());
         }
         String command = request.method() + " " + request.path();
         entries.put(++last, new OperationStatus(command, time.wall(), null, null, null));

@@ -133,14 +133,8 @@ record ConfigEditEndpoint(
             TrialAnswer review =
                     result(MemberStatus.builder(node.status().member().name()).build(), ownReply)
                             .answer();
-            plan =
-                    new ConfigPlan(
-                            view,
-                            before,
-                            after,
-                            review.problems(),
-                            review.notes(),
-                            trials(view, candidate, ownReply));
+            List<TrialResult> trials = trials(view, candidate, ownReply);
+            plan = new ConfigPlan(view, before, after, review.problems(), review.notes(), trials);
         }
         if (dryRun) {
             return Response.json(
@@ -160,7 +154,7 @@ record ConfigEditEndpoint(
         }
         return body.at("basis") instanceof String basis && !plan.accepted().isCoveredBy(basis)
                 ? Response.error(409, ErrorCode.CONFLICT, Plan.CHANGED)
-                : config.store(current, after);
+                : config.store(current, after, _ -> false);
     }
 
     private List<TrialResult> trials(ClusterView view, String candidate, Reply own) {

@@ -116,16 +116,11 @@ public final class ConfigEndpoint {
         return precheck != null ? precheck : overwrite(patched);
     }
 
-    /// Replaces the configuration unless it has changed meanwhile.
-    Response store(Versioned<ConfigDocument> current, ConfigDocument patched)
-            throws InterruptedException {
-        return store(current, patched, _ -> false);
-    }
-
-    /// Stores the configuration, and waits until this member sees it.
+    /// Replaces the configuration unless it has changed meanwhile, and waits until this member sees
+    /// the result.
     ///
     /// @param includes whether a later configuration also includes the change
-    private Response store(
+    Response store(
             Versioned<ConfigDocument> current,
             ConfigDocument patched,
             Predicate<ConfigDocument> includes)

@@ -125,12 +125,11 @@ record ConfigReviewEndpoint(HostProgram program) {
         if (!(body.at("config") instanceof Map) || steps < 1) {
             return Response.text(400, "config must be an object, and steps a positive integer");
         }
+        int count = Math.clamp(steps, 1, Integer.MAX_VALUE);
         return program.configService()
-                .flatMap(service ->
-                        service.previous(
-                                body.section("config"), Math.clamp(steps, 1, Integer.MAX_VALUE)))
+                .flatMap(service -> service.previous(body.section("config"), count))
                 .map(previous -> unlessIncomplete(previous, body))
-                .orElseGet(() ->
+                .orElse(
                         Response.text(
                                 404, "That configuration is not in the history of this member"));
     }

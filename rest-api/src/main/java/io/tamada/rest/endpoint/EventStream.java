@@ -4,10 +4,12 @@ import io.tamada.ha.HaEvent;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.rest.format.EventText;
+import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// disconnected. On reconnecting, it reads the current state, which is more useful than old events.
 final class EventStream implements Response.Stream {
 
+    private static final int STREAMS_MAX = 100;
     private static final int WAITING_MAX = 256;
     private static final int HEARTBEAT_SECONDS = 10;
 
@@ -32,9 +35,25 @@ final class EventStream implements Response.Stream {
     private @Nullable Thread writer;
 
     /// @param ended called when the stream ends
-    EventStream(HaNode node, Runnable ended) {
+    private EventStream(HaNode node, Runnable ended) {
         this.node = node;
         this.ended = ended;
+    }
+
+    /// Returns the endpoint that opens event streams and limits their number.
+    static Endpoint endpoint(HaNode node) {
+        Semaphore free = new Semaphore(STREAMS_MAX);
+        String full =
+                STREAMS_MAX
+                        + " event streams are already open, which is the limit; try again later";
+        return request -> {
+            if (Request.isProbe(request.method())) {
+                return Response.status(200);
+            }
+            return free.tryAcquire()
+                    ? Response.stream("text/event-stream", new EventStream(node, free::release))
+                    : Response.text(503, full);
+        };
     }
 
     @Override

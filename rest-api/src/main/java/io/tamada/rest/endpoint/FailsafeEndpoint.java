@@ -15,6 +15,7 @@ import io.tamada.rest.http.Response;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ record FailsafeEndpoint(HaNode node) {
     }
 
     private Response vote(Request request, Map<String, @Nullable Object> body) {
-        MemberName name = name(body);
+        MemberName name = RequestBodies.member(body, "name");
         Duration lasts = seconds(body.get("ttl"));
         return name == null || lasts == null
                 ? Response.text(400, "name must be a string, ttl a number of seconds")
@@ -106,26 +107,20 @@ record FailsafeEndpoint(HaNode node) {
 
     /// Returns null if a field is missing or has the wrong type.
     private static @Nullable FailsafePing ping(Map<String, @Nullable Object> body) {
-        MemberName name = name(body);
+        MemberName name = RequestBodies.member(body, "name");
+        Object positions = Objects.requireNonNullElse(body.get("slots"), Map.of());
         if (name == null
                 || !(body.get("conn_url") instanceof String connUrl)
-                || !(body.get("api_url") instanceof String apiUrl)) {
+                || !(body.get("api_url") instanceof String apiUrl)
+                || !(positions instanceof Map<?, ?> bySlot)) {
             return null;
         }
         Map<String, Lsn> slots = new LinkedHashMap<>();
-        switch (body.get("slots")) {
-            case null -> {}
-            case Map<?, ?> map -> {
-                for (Map.Entry<?, ?> e : map.entrySet()) {
-                    if (!(e.getValue() instanceof Long lsn) || lsn < 0) {
-                        return null;
-                    }
-                    slots.put(String.valueOf(e.getKey()), Lsn.of(lsn));
-                }
-            }
-            default -> {
+        for (Map.Entry<?, ?> e : bySlot.entrySet()) {
+            if (!(e.getValue() instanceof Long lsn) || lsn < 0) {
                 return null;
             }
+            slots.put(String.valueOf(e.getKey()), Lsn.of(lsn));
         }
         return new FailsafePing(
                 name,
@@ -134,14 +129,6 @@ record FailsafeEndpoint(HaNode node) {
                 slots,
                 seconds(body.get("ttl")),
                 Boolean.TRUE.equals(body.get("majority")));
-    }
-
-    static @Nullable MemberName name(Map<String, @Nullable Object> body) {
-        return body.get("name") instanceof String name
-                        && !name.isBlank()
-                        && !name.equals(MemberName.RESERVED)
-                ? MemberName.of(name)
-                : null;
     }
 
     private static @Nullable Duration seconds(@Nullable Object value) {

@@ -7,70 +7,49 @@ import org.jspecify.annotations.Nullable;
 
 /// The health checks for load balancers, and their paths.
 public enum HealthCheck {
-    /// Holds the leader lease and accepts writes.
-    PRIMARY,
-    /// Holds the leader lease, in a primary or standby cluster.
-    LEADER,
-    STANDBY_LEADER,
-    REPLICA,
-    READ_ONLY,
-    SYNC,
-    QUORUM,
-    ASYNC,
-    READ_ONLY_SYNC,
-    READ_ONLY_QUORUM,
-    /// PostgreSQL is running.
-    HEALTH;
+    PRIMARY(
+            "the member holds the leader lease and accepts writes",
+            "",
+            "primary",
+            "read-write",
+            "master"),
+    LEADER("the member holds the leader lease, in a primary or standby cluster", "leader"),
+    STANDBY_LEADER(
+            "the member is the leader of a standby cluster", "standby-leader", "standby_leader"),
+    REPLICA("the member is a running replica without the `noloadbalance` tag", "replica"),
+    READ_ONLY("the member is a running replica or the leader", "read-only"),
+    SYNC("the member is a synchronous standby", "sync", "synchronous"),
+    QUORUM("the member is a quorum standby", "quorum"),
+    ASYNC("the member is an asynchronous standby", "async", "asynchronous"),
+    READ_ONLY_SYNC(
+            "the member is a synchronous standby or the leader",
+            "read-only-sync",
+            "read-only-synchronous"),
+    READ_ONLY_QUORUM("the member is a quorum standby or the leader", "read-only-quorum"),
+    HEALTH("PostgreSQL is running and responding", "health");
 
     private static final Map<String, HealthCheck> BY_PATH = byPath();
 
+    private final String condition;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
+    private final List<String> paths;
+
+    /// @param condition completes "Checks that"
+    HealthCheck(String condition, String... paths) {
+        this.condition = condition;
+        this.paths = List.of(paths);
+    }
+
     /// Returns the paths of this check, without the leading slash.
     List<String> paths() {
-        return switch (this) {
-            case PRIMARY -> List.of("", "primary", "read-write", "master");
-            case LEADER -> List.of("leader");
-            case STANDBY_LEADER -> List.of("standby-leader", "standby_leader");
-            case REPLICA -> List.of("replica");
-            case READ_ONLY -> List.of("read-only");
-            case SYNC -> List.of("sync", "synchronous");
-            case QUORUM -> List.of("quorum");
-            case ASYNC -> List.of("async", "asynchronous");
-            case READ_ONLY_SYNC -> List.of("read-only-sync", "read-only-synchronous");
-            case READ_ONLY_QUORUM -> List.of("read-only-quorum");
-            case HEALTH -> List.of("health");
-        };
+        return paths;
     }
 
     /// Returns the documentation of this check.
     OpenApiOperation operation() {
-        OpenApiOperation operation =
-                switch (this) {
-                    case PRIMARY ->
-                            OpenApiOperation.of(
-                                    "Checks that the member holds the leader lease and accepts writes.");
-                    case LEADER ->
-                            OpenApiOperation.of(
-                                    "Checks that the member holds the leader lease, in a primary or standby cluster.");
-                    case STANDBY_LEADER ->
-                            OpenApiOperation.of(
-                                    "Checks that the member is the leader of a standby cluster.");
-                    case REPLICA ->
-                            replica(
-                                    "Checks that the member is a running replica without the `noloadbalance` tag.");
-                    case READ_ONLY ->
-                            replica("Checks that the member is a running replica or the leader.");
-                    case SYNC -> replica("Checks that the member is a synchronous standby.");
-                    case QUORUM -> replica("Checks that the member is a quorum standby.");
-                    case ASYNC -> replica("Checks that the member is an asynchronous standby.");
-                    case READ_ONLY_SYNC ->
-                            replica(
-                                    "Checks that the member is a synchronous standby or the leader.");
-                    case READ_ONLY_QUORUM ->
-                            replica("Checks that the member is a quorum standby or the leader.");
-                    case HEALTH ->
-                            OpenApiOperation.of(
-                                    "Checks that PostgreSQL is running and responding.");
-                };
+        OpenApiOperation plain = OpenApiOperation.of("Checks that " + condition + ".");
+        OpenApiOperation operation = honoursTags() && this != HEALTH ? ofReplica(plain) : plain;
         OpenApiOperation tagged =
                 honoursTags()
                         ? operation.query("tag_NAME", "Requires the tag NAME to have this value.")
@@ -84,9 +63,8 @@ public enum HealthCheck {
                 .responses(503, "The check failed. The body is the status document.");
     }
 
-    private static OpenApiOperation replica(String meaning) {
-        return OpenApiOperation.of(meaning)
-                .query("lag", "Maximum replication lag, in bytes or with a unit.")
+    private static OpenApiOperation ofReplica(OpenApiOperation plain) {
+        return plain.query("lag", "Maximum replication lag, in bytes or with a unit.")
                 .query(
                         "replication_state",
                         "Required replication state: `streaming` or `in archive recovery`.")
@@ -133,17 +111,6 @@ public enum HealthCheck {
 
     /// Returns true if the result also depends on tags in the query.
     boolean honoursTags() {
-        return switch (this) {
-            case PRIMARY, LEADER, STANDBY_LEADER -> false;
-            case REPLICA,
-                    READ_ONLY,
-                    SYNC,
-                    QUORUM,
-                    ASYNC,
-                    READ_ONLY_SYNC,
-                    READ_ONLY_QUORUM,
-                    HEALTH ->
-                    true;
-        };
+        return this != PRIMARY && this != LEADER && this != STANDBY_LEADER;
     }
 }

@@ -52,13 +52,11 @@ final class HealthCodes {
             case READ_ONLY_SYNC ->
                     status.isViewFreshAt(now)
                             && (isPrimaryOrStandbyLeader(status, now)
-                                    || (StatusFacts.isSyncStandby(status, now)
-                                            && isReplica(query, status, now)));
+                                    || passes(HealthCheck.SYNC, query, status, now));
             case READ_ONLY_QUORUM ->
                     status.isViewFreshAt(now)
                             && (isPrimaryOrStandbyLeader(status, now)
-                                    || (StatusFacts.isQuorumStandby(status, now)
-                                            && isReplica(query, status, now)));
+                                    || passes(HealthCheck.QUORUM, query, status, now));
             case HEALTH -> acceptsQueries(status) && isLoopRunning(status, now);
         };
     }

@@ -35,9 +35,9 @@ sealed interface LeaderChangeBody {
                 return new Invalid(400, key + ": must be the name of a member");
             }
         }
-        MemberName leader = name(body.get("leader"));
-        MemberName named = name(body.get("candidate"));
-        MemberName candidate = named != null ? named : name(body.get("member"));
+        MemberName leader = RequestBodies.member(body, "leader");
+        MemberName named = RequestBodies.member(body, "candidate");
+        MemberName candidate = named != null ? named : RequestBodies.member(body, "member");
         if (failover && candidate == null) {
             return new Invalid(400, "Failover could be performed only to a specific candidate");
         }
@@ -77,9 +77,5 @@ sealed interface LeaderChangeBody {
                 leader == null
                         ? new FailoverRequest.Failover(Objects.requireNonNull(candidate))
                         : new FailoverRequest.Switchover(leader, candidate, schedule, maxGap));
-    }
-
-    private static @Nullable MemberName name(@Nullable Object value) {
-        return value instanceof String text && !text.isBlank() ? MemberName.of(text) : null;
     }
 }

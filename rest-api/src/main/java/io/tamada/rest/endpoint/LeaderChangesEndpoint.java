@@ -102,24 +102,15 @@ record LeaderChangesEndpoint(HaNode node) {
     }
 
     Optional<List<JournalRecord>> journal(MemberStatus member) throws InterruptedException {
-        String name = member.name().value();
         AllMembers members = new AllMembers(node);
         if (members.isSelf(member)) {
-            return Optional.of(
-                    node.journal(ReadEndpoints.JOURNAL_MAX).stream()
-                            .map(entry -> JournalRecord.of(name, entry))
-                            .toList());
+            return Optional.of(ReadEndpoints.ownJournal(node));
         }
-        Reply reply =
-                members.send(
-                        member,
-                        "GET",
-                        "/journal?limit=" + ReadEndpoints.JOURNAL_MAX,
-                        null,
-                        PEER_TIMEOUT);
+        String path = "/journal?limit=" + ReadEndpoints.JOURNAL_MAX;
+        Reply reply = members.send(member, "GET", path, null, PEER_TIMEOUT);
         try {
             return reply instanceof Reply.Answered(int status, _, String text) && status == 200
-                    ? Optional.of(JournalRecord.parse(name, text))
+                    ? Optional.of(JournalRecord.parse(member.name().value(), text))
                     : Optional.empty();
         } catch (JsonException _) {
             return Optional.empty();

@@ -3,7 +3,6 @@ package io.tamada.rest.endpoint;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
@@ -13,9 +12,11 @@ import io.tamada.rest.http.Response;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards `/members/NAME/ACTION` to `/ACTION` on the named member.
@@ -46,16 +47,13 @@ record MembersEndpoint(HaNode node, OperatorEndpoint operator) {
     }
 
     private static @Nullable Peer peer(@Nullable ClusterView view, String name) {
-        MemberStatus member =
-                view == null
-                        ? null
-                        : view.members().values().stream()
-                                .filter(m -> m.name().value().equals(name))
-                                .findFirst()
-                                .orElse(null);
-        return member == null || member.apiUrl() == null
-                ? null
-                : new Peer(MemberName.of(name), member.apiUrl());
+        for (MemberStatus member :
+                Objects.requireNonNullElse(view, ClusterView.EMPTY).members().values()) {
+            if (member.name().value().equals(name) && member.apiUrl() != null) {
+                return new Peer(member.name(), member.apiUrl());
+            }
+        }
+        return null;
     }
 
     private Response relayed(
@@ -79,12 +77,11 @@ record MembersEndpoint(HaNode node, OperatorEndpoint operator) {
 
     /// Returns the query without `async` and `basis`, which this member has already handled.
     private static String query(Request request) {
+        Set<String> names = new HashSet<>(request.flags());
+        names.addAll(request.query().keySet());
+        names.removeAll(Set.of(AsyncOperations.ASYNC, PlanEndpoint.BASIS));
         String query =
-                Stream.concat(request.query().keySet().stream(), request.flags().stream())
-                        .filter(name ->
-                                !name.equals(AsyncOperations.ASYNC)
-                                        && !name.equals(PlanEndpoint.BASIS))
-                        .distinct()
+                names.stream()
                         .map(name ->
                                 encoded(name)
                                         + "="

@@ -1,5 +1,6 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.operations.protocol.JsonBinding;
 import io.tamada.rest.auth.Authorization.AccessLevel;
 import io.tamada.rest.internal.ProductVersion;
 import java.util.ArrayList;
@@ -7,10 +8,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Generates the OpenAPI document from the routes. Has no side effects.
 final class OpenApi {
+
+    private record Info(String title, String version, String description) {}
+
+    private record Parameter(
+            String name,
+            String in,
+            boolean required,
+            String description,
+            Map<String, String> schema) {}
 
     private OpenApi() {}
 
@@ -20,21 +29,14 @@ final class OpenApi {
             paths.computeIfAbsent(route.path(), _ -> new LinkedHashMap<>())
                     .put(route.method().toLowerCase(Locale.ROOT), operation(route));
         }
-        Map<String, Object> info = new LinkedHashMap<>();
-        info.put("title", "Tamada member");
-        info.put("version", ProductVersion.OWN);
-        info.put(
-                "description",
-                "Every GET endpoint also supports HEAD and OPTIONS, with the same status code and no body.");
+        String probes =
+                "Every GET endpoint also supports HEAD and OPTIONS, with the same status code and no body.";
         Map<String, Object> doc = new LinkedHashMap<>();
         doc.put("openapi", "3.1.0");
-        doc.put("info", info);
+        doc.put("info", JsonBinding.write(new Info("Tamada member", ProductVersion.OWN, probes)));
         doc.put("paths", paths);
-        doc.put(
-                "components",
-                Map.of(
-                        "securitySchemes",
-                        Map.of("basic", Map.of("type", "http", "scheme", "basic"))));
+        var basic = Map.of("type", "http", "scheme", "basic");
+        doc.put("components", Map.of("securitySchemes", Map.of("basic", basic)));
         return doc;
     }
 
@@ -42,72 +44,53 @@ final class OpenApi {
         OpenApiOperation operation = route.operation();
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("summary", operation.summary());
-        List<Map<String, Object>> parameters = new ArrayList<>();
+        List<Object> parameters = new ArrayList<>();
         if (route.path().contains("{name}")) {
-            parameters.add(parameter("path", "name", "The member name.", true));
+            parameters.add(parameter("path", "name", "The member name."));
         }
         if (route.path().contains("{id}")) {
-            parameters.add(
-                    parameter("path", "id", "The operation ID from the 202 response.", true));
+            parameters.add(parameter("path", "id", "The operation ID from the 202 response."));
         }
         operation
                 .parameters()
-                .forEach(p -> parameters.add(parameter("query", p.name(), p.meaning(), false)));
+                .forEach(p -> parameters.add(parameter("query", p.name(), p.meaning())));
         boolean command = route.guard() != AccessLevel.FAILSAFE && !route.method().equals("GET");
         if (command) {
             parameters.add(
                     parameter(
                             "query",
                             AsyncOperations.ASYNC,
-                            "If `true`, returns 202 as soon as the command starts. See /operations/{id}.",
-                            false));
+                            "If `true`, returns 202 as soon as the command starts. See /operations/{id}."));
         }
         if (!parameters.isEmpty()) {
             result.put("parameters", parameters);
         }
         String body = operation.body();
         if (body != null) {
-            result.put(
-                    "requestBody",
-                    Map.of(
-                            "description",
-                            body,
-                            "content",
-                            Map.of(
-                                    "application/json",
-                                    Map.of("schema", Map.of("type", "object")))));
+            var content = Map.of("application/json", Map.of("schema", Map.of("type", "object")));
+            result.put("requestBody", Map.of("description", body, "content", content));
         }
-        Map<String, Object> responses = new LinkedHashMap<>();
-        operation
-                .responses()
-                .forEach((status, text) ->
-                        responses.put(status.toString(), Map.of("description", text)));
+        Map<Integer, String> meanings = new LinkedHashMap<>(operation.responses());
         if (command) {
-            responses.putIfAbsent("202", Map.of("description", "The command has started."));
+            meanings.putIfAbsent(202, "The command has started.");
         }
         if (route.guard() != AccessLevel.OPEN) {
-            responses.putIfAbsent("401", Map.of("description", "Authentication is required."));
-            responses.putIfAbsent(
-                    "403",
-                    Map.of(
-                            "description",
-                            "The source address, client certificate or origin is not allowed."));
-            responses.putIfAbsent(
-                    "429", Map.of("description", "Too many failed authentication attempts."));
+            meanings.putIfAbsent(401, "Authentication is required.");
+            meanings.putIfAbsent(
+                    403, "The source address, client certificate or origin is not allowed.");
+            meanings.putIfAbsent(429, "Too many failed authentication attempts.");
             result.put("security", List.of(Map.of("basic", List.of())));
         }
+        Map<String, Object> responses = new LinkedHashMap<>();
+        meanings.forEach(
+                (status, text) -> responses.put(status.toString(), Map.of("description", text)));
         result.put("responses", responses);
         return result;
     }
 
-    private static Map<String, @Nullable Object> parameter(
-            String in, String name, String meaning, boolean required) {
-        Map<String, @Nullable Object> result = new LinkedHashMap<>();
-        result.put("name", name);
-        result.put("in", in);
-        result.put("required", required);
-        result.put("description", meaning);
-        result.put("schema", Map.of("type", "string"));
-        return result;
+    /// Only a parameter in the path is required.
+    private static Object parameter(String in, String name, String meaning) {
+        return JsonBinding.write(
+                new Parameter(name, in, in.equals("path"), meaning, Map.of("type", "string")));
     }
 }

@@ -60,8 +60,7 @@ record OperatorEndpoint(HaNode node, DcsCommands store, AsyncOperations operatio
     private Response restartNow(RestartFilter filter) throws InterruptedException {
         if (filter.onlyPending()
                 && !store.awaitCurrent(this::canCheckRestartConditions, CONFIGURATION_WAIT)) {
-            return Response.error(
-                    503,
+            return unavailable(
                     ErrorCode.NOT_READY,
                     "cannot check the restart conditions: the configuration was not applied within "
                             + CONFIGURATION_WAIT.toSeconds()
@@ -104,27 +103,18 @@ record OperatorEndpoint(HaNode node, DcsCommands store, AsyncOperations operatio
     }
 
     Response reinitialize(Request request) throws InterruptedException {
-        return RequestBodies.optional(
-                request,
-                body -> {
-                    Optional<Boolean> force = flag(body, "force");
-                    Optional<Boolean> fromLeader =
-                            flag(
-                                    body,
-                                    body.containsKey("from_leader")
-                                            ? "from_leader"
-                                            : "from-leader");
-                    return force.isEmpty() || fromLeader.isEmpty()
-                            ? Response.text(400, "force and from_leader must be true or false")
-                            : reinitialize(
-                                    request,
-                                    new OperatorRequest.Reinitialize(
-                                            force.get(), fromLeader.get()));
-                });
+        return RequestBodies.optional(request, body -> reinitialize(request, body));
     }
 
-    private Response reinitialize(Request request, OperatorRequest.Reinitialize order)
+    private Response reinitialize(Request request, Map<String, @Nullable Object> body)
             throws InterruptedException {
+        Optional<Boolean> force = flag(body, "force");
+        Optional<Boolean> fromLeader =
+                flag(body, body.containsKey("from_leader") ? "from_leader" : "from-leader");
+        if (force.isEmpty() || fromLeader.isEmpty()) {
+            return Response.text(400, "force and from_leader must be true or false");
+        }
+        var order = new OperatorRequest.Reinitialize(force.get(), fromLeader.get());
         CompletableFuture<Outcome> end = new CompletableFuture<>();
         Response answer =
                 awaitOutcome(
@@ -141,7 +131,7 @@ record OperatorEndpoint(HaNode node, DcsCommands store, AsyncOperations operatio
     private static Response cloned(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Done() -> Response.text(200, "the data was cloned");
-            case Outcome.Refused(_, String text) -> Response.error(503, ErrorCode.FAILED, text);
+            case Outcome.Refused(_, String text) -> unavailable(ErrorCode.FAILED, text);
         };
     }
 
@@ -171,8 +161,7 @@ record OperatorEndpoint(HaNode node, DcsCommands store, AsyncOperations operatio
                 case Outcome.Refused(var reason, String text) -> refused(reason, text, action);
             };
         } catch (TimeoutException e) {
-            return Response.error(
-                    503,
+            return unavailable(
                     ErrorCode.RESULT_UNKNOWN,
                     action
                             + " status unknown after "
@@ -188,15 +177,12 @@ record OperatorEndpoint(HaNode node, DcsCommands store, AsyncOperations operatio
     private Response refused(OperatorRequest.Reason reason, String text, String action) {
         return switch (reason) {
             case CONDITIONS_NOT_MET ->
-                    Response.error(
-                            503, ErrorCode.NOTHING_TO_DO, "restart conditions are not satisfied");
-            case BUSY -> Response.error(503, ErrorCode.BUSY, busy(text));
-            case STILL_STARTING ->
-                    Response.error(503, ErrorCode.NOT_READY, "postgres is still starting");
-            case NOT_READY -> Response.error(503, ErrorCode.NOT_READY, text);
+                    unavailable(ErrorCode.NOTHING_TO_DO, "restart conditions are not satisfied");
+            case BUSY -> unavailable(ErrorCode.BUSY, text.isBlank() ? busy() : text);
+            case STILL_STARTING -> unavailable(ErrorCode.NOT_READY, "postgres is still starting");
+            case NOT_READY -> unavailable(ErrorCode.NOT_READY, text);
             case FAILED ->
-                    Response.error(
-                            503, ErrorCode.FAILED, text.isBlank() ? action + " failed" : text);
+                    unavailable(ErrorCode.FAILED, text.isBlank() ? action + " failed" : text);
             case PAUSED ->
                     Response.error(
                             500, ErrorCode.PAUSED, "Can't schedule restart in the paused state");
@@ -208,27 +194,23 @@ record OperatorEndpoint(HaNode node, DcsCommands store, AsyncOperations operatio
             case NOTHING_SCHEDULED ->
                     Response.error(404, ErrorCode.NOTHING_TO_DO, "no restarts are scheduled");
             case NO_LEADER ->
-                    Response.error(
-                            503,
-                            ErrorCode.NO_LEADER,
-                            "Cluster has no leader, can not reinitialize");
+                    unavailable(ErrorCode.NO_LEADER, "Cluster has no leader, can not reinitialize");
             case IS_LEADER ->
-                    Response.error(
-                            503, ErrorCode.IS_LEADER, "I am the leader, can not reinitialize");
+                    unavailable(ErrorCode.IS_LEADER, "I am the leader, can not reinitialize");
             // An agent that shuts down also aborts a request that it has begun, so something may
             // have changed.
             case STOPPING ->
-                    Response.error(
-                            503,
+                    unavailable(
                             ErrorCode.FAILED,
                             text.isBlank() ? "this member is shutting down" : text);
         };
     }
 
-    private String busy(String text) {
-        if (!text.isBlank()) {
-            return text;
-        }
+    private static Response unavailable(ErrorCode code, String text) {
+        return Response.error(503, code, text);
+    }
+
+    private String busy() {
         String task = node.status().task();
         return (task == null ? "another action" : task) + " already in progress";
     }

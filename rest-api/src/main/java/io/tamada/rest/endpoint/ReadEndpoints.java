@@ -1,6 +1,7 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.Json;
+import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
@@ -25,7 +26,6 @@ import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import io.tamada.rest.http.ServerTls;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -113,14 +113,17 @@ public final class ReadEndpoints {
         int timeline = status.lineage().timeline();
         if (known == null || !known.rule().equals(status.rule()) || known.timeline() != timeline) {
             MemberName name = status.member().name();
-            List<JournalRecord> journal =
-                    node.journal(JOURNAL_MAX).stream()
-                            .map(entry -> JournalRecord.of(name.value(), entry))
-                            .toList();
-            known = new Term(status.rule(), timeline, OwnTerm.of(name, journal));
+            known = new Term(status.rule(), timeline, OwnTerm.of(name, ownJournal(node)));
             term = known;
         }
         return known.term();
+    }
+
+    static List<JournalRecord> ownJournal(HaNode node) {
+        String name = node.status().member().name().value();
+        return node.journal(JOURNAL_MAX).stream()
+                .map(entry -> JournalRecord.of(name, entry))
+                .toList();
     }
 
     /// The cached status document of one snapshot. Load balancers request it many times per
@@ -153,7 +156,7 @@ public final class ReadEndpoints {
 
     /// If the standby has not reached `min_lsn`, probes it immediately instead of waiting for the
     /// next HA cycle.
-    Response health(HealthCheck check, Request request) throws InterruptedException {
+    public Response health(HealthCheck check, Request request) throws InterruptedException {
         HaStatus status = node.status();
         if (request.hasFlag(FRESH) || HealthCodes.isBehindMinLsn(request.query(), status)) {
             status = probe().orElse(status);
@@ -301,10 +304,9 @@ public final class ReadEndpoints {
                     400,
                     "since and until must be a sequence number or a timestamp such as 2026-01-31T12:00:00+00:00");
         }
-        boolean observations = request.hasFlag(OBSERVATIONS);
         return Response.json(
                 200,
-                observations
+                request.hasFlag(OBSERVATIONS)
                         ? JournalJson.recorded(node.recorded(JOURNAL_MAX), wanted, limit)
                         : JournalJson.of(node.journal(JOURNAL_MAX), wanted, limit));
     }
@@ -327,23 +329,18 @@ public final class ReadEndpoints {
         tls = next;
     }
 
-    private @Nullable Instant certificateExpiry() {
-        ServerTls current = tls;
-        return current == null ? null : current.expiry();
-    }
-
-    private long journalEntries() {
-        List<JournalEntry> newest = node.journal(1);
-        return newest.isEmpty() ? 0 : newest.getLast().sequence();
-    }
-
     /// The content of `GET /metrics`.
     public List<Metric> metricValues() throws InterruptedException {
         return metricsOf(node.status(), node.time().nanos()).values();
     }
 
     private MetricsText metricsOf(HaStatus status, long now) throws InterruptedException {
-        return MetricsText.of(status, survey.recent(), certificateExpiry(), journalEntries(), now);
+        ClusterHealth health = survey.recent();
+        ServerTls current = tls;
+        List<JournalEntry> newest = node.journal(1);
+        long entries = newest.isEmpty() ? 0 : newest.getLast().sequence();
+        return MetricsText.of(
+                status, health, current == null ? null : current.expiry(), entries, now);
     }
 
     /// The content of `GET /patroni`, made of JSON's types alone.

@@ -14,6 +14,7 @@ import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Removes a missing member: the leader stops keeping its slots, and all members then drop them.
 record RemoveMemberEndpoint(
@@ -43,16 +44,13 @@ record RemoveMemberEndpoint(
 
     Response post(Request request) throws InterruptedException {
         return RequestBodies.required(
-                request,
-                body ->
-                        body.get("member") instanceof String name
-                                        && !name.isBlank()
-                                        && !name.equals(MemberName.RESERVED)
-                                ? remove(MemberName.of(name))
-                                : Response.text(400, "member: must be the name of a member"));
+                request, body -> remove(RequestBodies.member(body, "member")));
     }
 
-    private Response remove(MemberName name) throws InterruptedException {
+    private Response remove(@Nullable MemberName name) throws InterruptedException {
+        if (name == null) {
+            return Response.text(400, "member: must be the name of a member");
+        }
         HaStatus status = node.clusterStatus(VIEW_WAIT);
         ClusterView view = status.view();
         String slot = SlotNames.of(name);

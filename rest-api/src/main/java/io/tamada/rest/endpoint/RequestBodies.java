@@ -2,6 +2,7 @@ package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
@@ -60,6 +61,15 @@ final class RequestBodies {
     /// Like [#required], but a missing or empty body is treated as `{}`.
     static Response optional(Request request, Handler handler) throws InterruptedException {
         return read(request, true, handler);
+    }
+
+    /// Returns the member that a field names; null if it is not the name of a member.
+    static @Nullable MemberName member(Map<String, @Nullable Object> body, String field) {
+        return body.get(field) instanceof String name
+                        && !name.isBlank()
+                        && !name.equals(MemberName.RESERVED)
+                ? MemberName.of(name)
+                : null;
     }
 
     /// Returns the error for a body that could not be received; null if it is complete or absent.

@@ -10,7 +10,6 @@ import io.tamada.rest.http.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Maps requests to endpoints. A path without a route may still name a health check.
@@ -77,7 +76,7 @@ public final class Routes implements AutoCloseable {
         ConfigReviewEndpoint review = new ConfigReviewEndpoint(program);
         configCheck = new LimitedEndpoint(1, review::check);
         healthChecks();
-        status(new EventsEndpoint(node));
+        status(node);
         read(
                 "/leader-changes",
                 LeaderChangesEndpoint.operation(),
@@ -146,7 +145,7 @@ public final class Routes implements AutoCloseable {
         }
     }
 
-    private void status(EventsEndpoint events) {
+    private void status(HaNode node) {
         read(
                 "/patroni",
                 OpenApiOperation.of("Returns the member's status. The status code is always 200.")
@@ -245,7 +244,7 @@ public final class Routes implements AutoCloseable {
                                 200,
                                 "A stream of server-sent events, open until either side disconnects.")
                         .responses(503, "Too many streams are open."),
-                events::open);
+                EventStream.endpoint(node));
     }
 
     private void configuration(ConfigEndpoint config) {
@@ -472,8 +471,13 @@ public final class Routes implements AutoCloseable {
                                 "Transactions were still running after `pgbouncer.pause_timeout`.")
                         .responses(410, "This member no longer wants the pause."),
                 new PoolerEndpoint(program)::post);
+        RequestBodies.Handler notify =
+                event -> {
+                    program.groupEvent(event);
+                    return Response.text(200, "OK");
+                };
         for (String path : List.of("/citus", "/mpp")) {
-            change(
+            add(
                     "POST",
                     path,
                     AccessLevel.GROUP_EVENT,
@@ -482,13 +486,7 @@ public final class Routes implements AutoCloseable {
                             .body("`type`, `group`, `leader`, `timeout`, `cooldown`.")
                             .responses(200, "The event was received.")
                             .responses(400, "The body is not a JSON object."),
-                    request ->
-                            RequestBodies.required(
-                                    request,
-                                    event -> {
-                                        program.groupEvent(event);
-                                        return Response.text(200, "OK");
-                                    }));
+                    command(request -> RequestBodies.required(request, notify)));
         }
     }
 
@@ -517,53 +515,42 @@ public final class Routes implements AutoCloseable {
     /// Adds the routes that forward requests to other members.
     private void otherMembers(
             HaNode node, OperatorEndpoint operator, Endpoint removal, HostProgram program) {
-        Map<String, Endpoint> reading = Map.of("live", reads::live, "journal", journal);
-        Map<String, Endpoint> commands =
-                Map.of(
-                        "restart",
-                        operator::restart,
-                        "reinitialize",
-                        operator::reinitialize,
-                        "reload",
-                        new ReloadEndpoint(program),
-                        "config-check",
-                        configCheck,
-                        RemoveMemberEndpoint.PATH,
-                        removal);
         MembersEndpoint members = new MembersEndpoint(node, operator);
-        for (var entry : new TreeMap<>(reading).entrySet()) {
-            String action = entry.getKey();
-            Endpoint forwarding = members.forwarding(entry.getValue());
-            read(
-                    "/members/{name}/" + action,
-                    OpenApiOperation.of(
-                                    "Forwards the request to the named member's `/" + action + "`.")
-                            .responses(200, "The member's response.")
-                            .responses(404, "The member does not exist.")
-                            .responses(504, "The member did not respond."),
-                    action.equals("journal") ? new LimitedEndpoint(3, forwarding) : forwarding);
-        }
-        new TreeMap<>(commands)
-                .forEach((action, here) ->
-                        change(
-                                "POST",
-                                "/members/{name}/" + action,
-                                forwardedCommandDoc(action),
-                                members.forwarding(here)));
-        change(
-                "DELETE",
-                "/members/{name}/restart",
-                forwardedCommandDoc("restart"),
-                members.forwarding(operator::cancelRestart));
+        forwardRead("journal", new LimitedEndpoint(3, members.forwarding(journal)));
+        forwardRead("live", members.forwarding(reads::live));
+        forward("POST", "config-check", members.forwarding(configCheck));
+        forward("POST", "reinitialize", members.forwarding(operator::reinitialize));
+        forward("POST", "reload", members.forwarding(new ReloadEndpoint(program)));
+        forward("POST", RemoveMemberEndpoint.PATH, members.forwarding(removal));
+        forward("POST", "restart", members.forwarding(operator::restart));
+        forward("DELETE", "restart", members.forwarding(operator::cancelRestart));
     }
 
-    private static OpenApiOperation forwardedCommandDoc(String action) {
+    private void forwardRead(String action, Endpoint endpoint) {
+        read(
+                "/members/{name}/" + action,
+                forwardedDoc(action)
+                        .responses(200, "The member's response.")
+                        .responses(504, "The member did not respond."),
+                endpoint);
+    }
+
+    private void forward(String method, String action, Endpoint endpoint) {
+        change(
+                method,
+                "/members/{name}/" + action,
+                forwardedDoc(action)
+                        .body("The same as for the forwarded endpoint.")
+                        .responses(200, "The member's response, with its status code.")
+                        .responses(
+                                504,
+                                "The member did not respond. It may still have executed the command."),
+                endpoint);
+    }
+
+    private static OpenApiOperation forwardedDoc(String action) {
         return OpenApiOperation.of("Forwards the request to the named member's `/" + action + "`.")
-                .body("The same as for the forwarded endpoint.")
-                .responses(200, "The member's response, with its status code.")
-                .responses(404, "The member does not exist.")
-                .responses(
-                        504, "The member did not respond. It may still have executed the command.");
+                .responses(404, "The member does not exist.");
     }
 
     private void console() {
@@ -590,29 +577,20 @@ public final class Routes implements AutoCloseable {
     }
 
     private void change(String method, String path, OpenApiOperation operation, Endpoint endpoint) {
-        change(method, path, AccessLevel.CHANGES_STATE, operation, endpoint);
+        add(method, path, AccessLevel.CHANGES_STATE, operation, command(endpoint));
     }
 
-    private void change(
-            String method,
-            String path,
-            AccessLevel guard,
-            OpenApiOperation operation,
-            Endpoint endpoint) {
-        add(
-                method,
-                path,
-                guard,
-                operation,
-                request -> {
-                    Response changed = plans.refusalOfChangedPlan(request);
-                    if (changed != null) {
-                        return changed;
-                    }
-                    return request.hasFlag(AsyncOperations.ASYNC)
-                            ? operations.begin(endpoint, request)
-                            : endpoint.handle(request);
-                });
+    /// Adds what all commands support: the check of a confirmed plan, and asynchronous execution.
+    private Endpoint command(Endpoint endpoint) {
+        return request -> {
+            Response changed = plans.refusalOfChangedPlan(request);
+            if (changed != null) {
+                return changed;
+            }
+            return request.hasFlag(AsyncOperations.ASYNC)
+                    ? operations.begin(endpoint, request)
+                    : endpoint.handle(request);
+        };
     }
 
     private void add(
@@ -666,10 +644,6 @@ public final class Routes implements AutoCloseable {
             all.add("OPTIONS");
         }
         return String.join(", ", all);
-    }
-
-    public Response health(HealthCheck check, Request request) throws InterruptedException {
-        return reads.health(check, request);
     }
 
     @Override

@@ -31,15 +31,16 @@ public record SenderCheck(HaNode node, HostProgram program, MemberHosts memberHo
 
     /// Returns the route with the check before its endpoint.
     public Routes.Route checking(Routes.Route route) {
-        return new Routes.Route(
-                route.accessLevel(),
-                request ->
-                        RequestBodies.required(
-                                request,
-                                body ->
-                                        route.accessLevel() == AccessLevel.FAILSAFE
-                                                ? failsafe(request, body, route.endpoint())
-                                                : event(request, body, route.endpoint())));
+        return new Routes.Route(route.accessLevel(), request -> check(route, request));
+    }
+
+    private Response check(Routes.Route route, Request request) throws InterruptedException {
+        return RequestBodies.required(
+                request,
+                body ->
+                        route.accessLevel() == AccessLevel.FAILSAFE
+                                ? failsafe(request, body, route.endpoint())
+                                : event(request, body, route.endpoint()));
     }
 
     private Response event(Request request, Map<String, @Nullable Object> body, Endpoint endpoint)
@@ -91,7 +92,7 @@ public record SenderCheck(HaNode node, HostProgram program, MemberHosts memberHo
     private boolean matchesNamedMember(
             Request request, Map<String, @Nullable Object> body, ClusterView view)
             throws InterruptedException {
-        MemberName name = FailsafeEndpoint.name(body);
+        MemberName name = RequestBodies.member(body, "name");
         if (name == null) {
             return false;
         }

@@ -49,12 +49,10 @@ record SwitchoverEndpoint(HaNode node, DcsCommands store, HealthSurvey survey) {
     }
 
     private Response post(boolean failover, Request http) throws InterruptedException {
+        boolean async = http.hasFlag(AsyncOperations.ASYNC);
         return RequestBodies.required(
                 http,
-                body ->
-                        post(
-                                LeaderChangeBody.parse(failover, body, node.time().wall()),
-                                http.hasFlag(AsyncOperations.ASYNC)));
+                body -> post(LeaderChangeBody.parse(failover, body, node.time().wall()), async));
     }
 
     private Response post(LeaderChangeBody body, boolean async) throws InterruptedException {
@@ -171,12 +169,11 @@ record SwitchoverEndpoint(HaNode node, DcsCommands store, HealthSurvey survey) {
         // Wait for another HA cycle, because a decision reaches the journal only after its DCS
         // write has returned.
         HaStatus _ = node.freshStatus(POLL_INTERVAL);
-        String reason =
-                member == null
-                        ? null
-                        : AbandonedRequests.reason(
-                                new LeaderChangesEndpoint(node).journal(member).orElse(List.of()),
-                                requested);
+        if (member == null) {
+            return "";
+        }
+        var journal = new LeaderChangesEndpoint(node).journal(member).orElse(List.of());
+        String reason = AbandonedRequests.reason(journal, requested);
         return reason == null ? "" : ": " + reason;
     }
 

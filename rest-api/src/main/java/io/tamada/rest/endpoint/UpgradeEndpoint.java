@@ -15,16 +15,13 @@ record UpgradeEndpoint(HostProgram program) {
     }
 
     Response post(Request request) throws InterruptedException {
-        return RequestBodies.required(
-                request,
-                body ->
-                        body.get("bin_dir") instanceof String binDir
-                                        && binDir.matches("/\\P{Cntrl}*")
-                                ? check(binDir)
-                                : Response.text(400, "bin_dir must be an absolute path"));
+        return RequestBodies.required(request, body -> check(body.get("bin_dir")));
     }
 
-    private Response check(String binDir) throws InterruptedException {
+    private Response check(@Nullable Object given) throws InterruptedException {
+        if (!(given instanceof String binDir && binDir.matches("/\\P{Cntrl}*"))) {
+            return Response.text(400, "bin_dir must be an absolute path");
+        }
         MemberCheck check = program.checkUpgrade(binDir);
         return answer(check == null ? null : check.document());
     }
