@@ -73,9 +73,6 @@ public final class Commands {
     }
 
     private static CtlCommand create(Class<? extends CtlCommand> type, Ctl ctl) {
-        if (type == DoctorCommand.class) {
-            return new DoctorCommand(ctl);
-        }
         try {
             CtlCommand command = type.getDeclaredConstructor().newInstance();
             command.ctl = ctl;

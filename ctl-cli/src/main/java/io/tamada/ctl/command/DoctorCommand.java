@@ -5,7 +5,6 @@ import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Diagnosis;
 import io.tamada.client.Outcome;
 import io.tamada.client.Verdict;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.dcs.health.ClusterHealth;
@@ -33,10 +32,6 @@ final class DoctorCommand extends GroupCommand {
     private boolean json;
 
     private Verdict.Level worst = Verdict.Level.OK;
-
-    DoctorCommand(Ctl ctl) {
-        super(ctl);
-    }
 
     @Override
     protected Outcome execute() {

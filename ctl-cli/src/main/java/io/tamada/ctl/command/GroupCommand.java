@@ -1,6 +1,5 @@
 package io.tamada.ctl.command;
 
-import io.tamada.ctl.Ctl;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -9,10 +8,4 @@ abstract class GroupCommand extends ClusterCommand {
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     @Nullable Integer group;
-
-    GroupCommand() {}
-
-    GroupCommand(Ctl ctl) {
-        this.ctl = ctl;
-    }
 }
