@@ -12,6 +12,7 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.WalSender;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;
@@ -119,7 +120,15 @@ class SyncGuaranteeRulesTest {
     void a_standby_that_streams_while_it_starts_is_not_synchronous_and_raises_no_alarm() {
         Given primary =
                 withSlot(true)
-                        .member("b", m -> m.state(PostgresState.STARTING).replicationState(null));
+                        .member(
+                                "b",
+                                m ->
+                                        m.state(PostgresState.STARTING)
+                                                .replicationState(null)
+                                                .extra(
+                                                        MemberExtras.builder()
+                                                                .software("tamada")
+                                                                .build()));
         primary.runCycle();
         CycleResult cycle = primary.later(Duration.ofSeconds(13)).runCycle();
 
