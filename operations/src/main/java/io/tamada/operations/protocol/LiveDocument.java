@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// its status document instead.
 ///
 /// @param lease null if the member does not hold the leader lease
-/// @param others the fields `alarms` and `notes`
+/// @param others all alarms, and the notes
 /// @param restartOrder null if no member needs a restart
 /// @param pid the agent's process ID
 /// @param serverOutdated whether the PostgreSQL binaries have changed since the server started;

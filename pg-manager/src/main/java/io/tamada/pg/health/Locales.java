@@ -52,8 +52,8 @@ record Locales(List<Finding> findings, boolean unversioned) {
             String consequence = "its server refuses connections to a database";
             for (String libc : List.of(row.text(1), row.text(2))) {
                 // The parameter is checked with setlocale(), as a database's locale is.
-                String query = "SELECT set_config('lc_time', %s, true)";
-                if (!isBuiltIn(libc) && fails(server, query.formatted(Sql.literal(libc)))) {
+                String query = "SELECT set_config('lc_time', " + Sql.literal(libc) + ", true)";
+                if (!isBuiltIn(libc) && fails(server, query)) {
                     findings.add(missing(libc, consequence));
                 }
             }
@@ -62,8 +62,9 @@ record Locales(List<Finding> findings, boolean unversioned) {
             if (recorded == null) {
                 unversioned |= sortsByLibrary(locale);
             } else {
-                String query = "SELECT pg_database_collation_actual_version(%s::oid)";
-                String actual = Sql.one(server, query.formatted(row.text(0)));
+                String query =
+                        "SELECT pg_database_collation_actual_version(" + row.text(0) + "::oid)";
+                String actual = Sql.one(server, query);
                 difference("a database", locale, recorded, actual).ifPresent(findings::add);
             }
         }
@@ -82,8 +83,8 @@ record Locales(List<Finding> findings, boolean unversioned) {
             } else if (recorded == null) {
                 unversioned |= sortsByLibrary(locale);
             } else {
-                String query = "SELECT pg_collation_actual_version(%s::oid)";
-                String actual = Sql.one(database, query.formatted(row.text(0)));
+                String query = "SELECT pg_collation_actual_version(" + row.text(0) + "::oid)";
+                String actual = Sql.one(database, query);
                 difference("a collation", locale, recorded, actual).ifPresent(findings::add);
             }
         }

@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -374,7 +375,7 @@ public record OsProcess(long pid, long startTicks) {
                 pids.add(Long.parseLong(name));
             }
         }
-        return pids;
+        return Collections.unmodifiableList(pids);
     }
 
     private record Stat(
