@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The last dynamic configurations that this member has seen, newest first, with their secrets
@@ -181,8 +180,8 @@ record ConfigHistory(List<Entry> entries, Map<SecretLocation, List<Object>> secr
         }
 
         List<SecretLocation> places() {
-            return Stream.ofNullable(replaced)
-                    .flatMap(List::stream)
+            List<List<String>> pairs = replaced == null ? List.of() : replaced;
+            return pairs.stream()
                     .filter(pair -> pair.size() == 2)
                     .map(pair -> new SecretLocation(pair.getFirst(), pair.getLast()))
                     .toList();

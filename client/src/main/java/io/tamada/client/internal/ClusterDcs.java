@@ -209,9 +209,10 @@ public final class ClusterDcs implements AutoCloseable {
     MemberIdentity identity(MemberStatus member) {
         ClusterView own =
                 lastRead.values().stream()
-                        .filter(view ->
-                                view.member(member.name()) instanceof MemberStatus known
-                                        && Objects.equals(known.apiUrl(), member.apiUrl()))
+                        .filter(view -> {
+                            MemberStatus known = view.member(member.name());
+                            return known != null && Objects.equals(known.apiUrl(), member.apiUrl());
+                        })
                         .findFirst()
                         .orElse(null);
         return MemberIdentity.ofCluster(name, own).named(member.name());
