@@ -37,9 +37,12 @@ final class HeapTrimmer {
     private static void awaitCollection() throws InterruptedException {
         ReferenceQueue<Object> cleared = new ReferenceQueue<>();
         Reference<Object> marker = new WeakReference<>(new Object(), cleared);
-        // A marker that was itself promoted is cleared only by a full collection.
-        var _ = cleared.remove(10_000);
-        Reference.reachabilityFence(marker);
+        try {
+            // A marker that was itself promoted is cleared only by a full collection.
+            var _ = cleared.remove(10_000);
+        } finally {
+            Reference.reachabilityFence(marker);
+        }
     }
 
     private static long used() {
