@@ -156,7 +156,8 @@ class HostTroubleTest {
                         """);
         assertThat(callback.toFile().setExecutable(true)).isTrue();
         Cluster cluster =
-                clusters.pair(folder)
+                clusters.in(folder)
+                        .members(2)
                         .settings(
                                 "postgresql: {callbacks: {on_start: '%1$s', on_stop: '%1$s', on_role_change: '%1$s'}}"
                                         .formatted(callback))

@@ -17,6 +17,7 @@ import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Account;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Files;
@@ -47,7 +48,8 @@ class ClusterClientTest {
 
     private Cluster start() throws Exception {
         Cluster cluster =
-                clusters.onEtcd(folder)
+                clusters.in(folder)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
                         .dynamic("{synchronous_mode: true, synchronous_mode_strict: true}")
                         .start();
         cluster.awaitSynchronousStandby();
@@ -299,7 +301,8 @@ class ClusterClientTest {
 
     @Test
     void a_restart_right_after_a_change_applies_it() throws Exception {
-        Cluster cluster = clusters.pair(folder).start();
+        Cluster cluster =
+                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
         ClusterClient client = client(cluster);
 
         changeMaxConnections(client, 70);

@@ -6,6 +6,7 @@ import io.tamada.dist.Programs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
 import io.tamada.pg.internal.Credentials;
@@ -61,7 +62,9 @@ class LibpqVariablesTest {
                         signed.both(), PosixFilePermissions.fromString("rw-------"));
         revoke(authority, signed);
         Cluster cluster =
-                clusters.pair(folder)
+                clusters.in(folder)
+                        .members(2)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
                         .parameters(
                                 "ssl: 'on'",
                                 "ssl_max_protocol_version: TLSv1.2",

@@ -10,6 +10,7 @@ import io.tamada.dist.cluster.fixture.Verdicts;
 import io.tamada.harness.Account;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
 import io.tamada.testkit.internal.Eventually;
@@ -101,7 +102,12 @@ class RehearsalTest {
 
     @Test
     void a_primary_rehearses_what_it_needs_to_rejoin() throws Exception {
-        Cluster cluster = clusters.pair(folder).dynamic("ttl: 120").start();
+        Cluster cluster =
+                clusters.in(folder)
+                        .members(2)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        .dynamic("ttl: 120")
+                        .start();
         Member primary = cluster.awaitPrimary();
 
         primary.edit(
@@ -122,7 +128,8 @@ class RehearsalTest {
 
     @Test
     void an_altered_role_is_noticed_in_a_pause_and_not_tried_again_and_again() throws Exception {
-        Cluster cluster = clusters.pair(folder).start();
+        Cluster cluster =
+                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
         Member primary = cluster.awaitPrimary();
         Verdicts.awaitRehearsed(cluster);
         cluster.ctl("pause", "--wait");
@@ -202,7 +209,11 @@ class RehearsalTest {
 
     @Test
     void patroni_and_an_earlier_release_are_rehearsed_without_effect() throws Exception {
-        Cluster cluster = clusters.onEtcd(folder).dynamic("failsafe_mode: true").build();
+        Cluster cluster =
+                clusters.in(folder)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        .dynamic("failsafe_mode: true")
+                        .build();
         Member today = cluster.members().getFirst();
         today.start();
         cluster.awaitPrimary();
@@ -238,7 +249,9 @@ class RehearsalTest {
     @Test
     void rules_that_only_a_primary_has_are_not_expected_of_a_standby() throws Exception {
         Cluster cluster =
-                clusters.pair(folder)
+                clusters.in(folder)
+                        .members(2)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
                         .settings(
                                 "postgresql: {pg_hba_replica: [local all all scram-sha-256, host replication all all scram-sha-256]}")
                         .start();

@@ -25,7 +25,7 @@ class WhyAfterRestartTest {
 
     @Test
     void why_reports_which_member_took_over_when_and_why() throws Exception {
-        Cluster cluster = clusters.pair(folder).start();
+        Cluster cluster = clusters.in(folder).start();
         Member first = cluster.awaitPrimary();
 
         first.stop();

@@ -38,7 +38,8 @@ class MigrationTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     private ClusterBuilder strict() throws Exception {
-        return clusters.onEtcd(folder)
+        return clusters.in(folder)
+                .dcs(Dcs.etcd(clusters.etcd(folder).port()))
                 .timings(new Timings(30, 1, 10))
                 .dynamic("{synchronous_mode: true, synchronous_mode_strict: true}");
     }

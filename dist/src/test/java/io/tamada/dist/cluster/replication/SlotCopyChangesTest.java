@@ -46,7 +46,8 @@ class SlotCopyChangesTest {
                 Programs.unpacked("postgresql-18", "usr/lib/postgresql/18/bin/initdb")
                         .resolveSibling("");
         cluster =
-                clusters.pair(folder)
+                clusters.in(folder)
+                        .members(2)
                         .postgres(programs)
                         .parameters("wal_level: logical", "hot_standby_feedback: true")
                         .start();
