@@ -178,7 +178,8 @@ class IncompleteRecordTest extends ServerFixture {
         Arrays.fill(bytes, 1 << 20, bytes.length, (byte) 0);
         Files.write(wal.resolve(last), bytes);
         one.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
-        Lsn written = one.primary().position();
+        // The server's write position can lie within a record, but a committed record is complete.
+        Lsn written = Lsn.parse(one.sql("SELECT pg_logical_emit_message(true, '', 'x')"));
         assertThat(one.manager.fence(one.soon())).isTrue();
 
         Lsn end = new WalEnd(wal, Timeline.of(1), bytes.length, 8192).after(written);
