@@ -1,5 +1,6 @@
 package io.tamada.harness;
 
+import io.tamada.testkit.internal.EtcdServer;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -19,11 +20,9 @@ public final class ClassCache {
 
     private ClassCache() {}
 
-    /// @param folder an empty directory
-    /// @param postgres the directory of PostgreSQL's programs
-    public static void record(Path folder, Software software, Path postgres, Path output)
-            throws IOException, InterruptedException {
-        record(new ClusterBuilder(folder, software, postgres), output);
+    private interface Recording {
+        /// @param folder an empty directory
+        void run(Path folder, Path output) throws IOException, InterruptedException;
     }
 
     /// Records the cache for this cluster's backend.
@@ -43,12 +42,37 @@ public final class ClassCache {
         }
     }
 
-    /// Puts the cache into a writable distribution that has none, as `./demo --build` does. Other
-    /// processes that want it wait.
-    public static synchronized void recordOnce(Software software, Path postgres)
+    /// Puts the cache for the embedded DCS into a writable distribution that has none, as `./demo
+    /// --build` does. Other processes that want it wait.
+    ///
+    /// @param postgres the directory of PostgreSQL's programs
+    public static void recordOnce(Software software, Path postgres) throws IOException {
+        once(
+                software,
+                ".aot",
+                (folder, output) -> record(new ClusterBuilder(folder, software, postgres), output));
+    }
+
+    /// Like [#recordOnce], for etcd. The other cache lacks the classes of gRPC and Netty.
+    public static void recordOnceOnEtcd(Software software, Path postgres) throws IOException {
+        once(
+                software,
+                "-etcd.aot",
+                (folder, output) -> {
+                    try (EtcdServer etcd = EtcdServer.single(folder)) {
+                        Dcs dcs = Dcs.etcd(etcd.start().serving().port());
+                        record(
+                                new ClusterBuilder(folder, software, postgres).members(2).dcs(dcs),
+                                output);
+                    }
+                });
+    }
+
+    /// @param ending what follows the release in the name of the cache
+    private static synchronized void once(Software software, String ending, Recording recording)
             throws IOException {
         Path lib = software.agent().resolveSibling("../lib").normalize();
-        Path cache = cacheIn(lib);
+        Path cache = cacheIn(lib, ending);
         if (Files.exists(cache) || !Files.isWritable(lib)) {
             return;
         }
@@ -61,7 +85,7 @@ public final class ClassCache {
                 FileLock _ = channel.lock()) {
             if (!Files.exists(cache)) {
                 Path partial = lib.resolveSibling("../class-cache.partial").normalize();
-                record(folder, software, postgres, partial);
+                recording.run(folder, partial);
                 Files.move(partial, cache, StandardCopyOption.ATOMIC_MOVE);
             }
         } catch (InterruptedException e) {
@@ -76,10 +100,10 @@ public final class ClassCache {
         }
     }
 
-    private static Path cacheIn(Path lib) throws IOException {
+    private static Path cacheIn(Path lib, String ending) throws IOException {
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, CORE + "*.jar")) {
             String jar = lib.relativize(jars.iterator().next()).toString();
-            return lib.resolve(jar.replace(CORE, "tamada-").replace(".jar", ".aot"));
+            return lib.resolve(jar.replace(CORE, "tamada-").replace(".jar", ending));
         }
     }
 }

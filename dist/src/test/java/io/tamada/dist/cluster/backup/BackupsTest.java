@@ -10,7 +10,6 @@ import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Procedure;
 import io.tamada.dist.cluster.fixture.Verdicts;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
 import io.tamada.testkit.internal.Eventually;
@@ -102,8 +101,7 @@ class BackupsTest {
     @Test
     void pgbackrest_restores_after_a_failover_during_an_outage_of_the_repository()
             throws Exception {
-        Cluster cluster =
-                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).build();
+        Cluster cluster = clusters.pair(folder).build();
         for (Member member : cluster.members()) {
             install(member);
         }
@@ -184,9 +182,7 @@ class BackupsTest {
     void barman_restores_after_a_refused_switchover_and_a_failover() throws Exception {
         Path allowed = folder.resolve("allowed");
         Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                clusters.pair(folder)
                         .dynamic(new Page(TOOLS).settings(STREAM))
                         .settings(
                                 "postgresql: {pg_hba: [local all all md5, host all all all md5, host replication all all md5], pre_promote: 'sh -c \"! mkdir %s\"'}"

@@ -33,7 +33,7 @@ class MissingWalTest {
     @Test
     void a_standby_reports_missing_wal_and_is_reinitialized_once_that_is_allowed()
             throws Exception {
-        Cluster cluster = clusters.in(folder).start();
+        Cluster cluster = clusters.pair(folder).start();
         cluster.configure(
                 Map.of(
                         "postgresql",

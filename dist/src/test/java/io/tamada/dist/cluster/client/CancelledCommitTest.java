@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Sql;
 import io.tamada.testkit.internal.Eventually;
@@ -49,9 +48,8 @@ class CancelledCommitTest {
     /// A single member in strict mode, whose application role gets no warnings by default.
     private Cluster withoutStandby() throws Exception {
         Cluster cluster =
-                clusters.in(folder)
+                clusters.onEtcd(folder)
                         .members(1)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
                         .parameters("max_prepared_transactions: 2")
                         .start();
         Member primary = cluster.awaitPrimary();
@@ -185,12 +183,7 @@ class CancelledCommitTest {
 
     @Test
     void a_timeout_is_an_unknown_outcome_without_strict_mode_too() throws Exception {
-        Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .dynamic("synchronous_mode: true")
-                        .start();
+        Cluster cluster = clusters.pair(folder).dynamic("synchronous_mode: true").start();
         cluster.awaitSynchronousStandby();
         Member primary = cluster.awaitPrimary();
         Statement statement = open(cluster).createStatement();

@@ -32,7 +32,7 @@ class FailedCallbackTest {
         Path script = Files.writeString(folder.resolve("move-address"), SCRIPT);
         assertThat(script.toFile().setExecutable(true)).isTrue();
         Cluster cluster =
-                clusters.in(folder)
+                clusters.pair(folder)
                         .settings(
                                 "postgresql: {callbacks: {on_role_change: '%s'}}".formatted(script))
                         .start();

@@ -8,7 +8,6 @@ import io.tamada.ha.time.SystemTime;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Daemon;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Sql;
 import io.tamada.testkit.internal.Eventually;
@@ -60,10 +59,7 @@ class JdbcPoolTest {
                                     String.valueOf(jar.getFileName()).replaceFirst("-\\d.*", "")))
                     .containsOnly("tamada-jdbc", "postgresql", "HikariCP", "slf4j-api");
         }
-        Cluster cluster =
-                JdbcTest.start(
-                        clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())),
-                        software);
+        Cluster cluster = JdbcTest.start(clusters.pair(folder), software);
         Daemon application = start(java, cluster);
 
         for (String fault : List.of("switchover", "killed host", "frozen host")) {

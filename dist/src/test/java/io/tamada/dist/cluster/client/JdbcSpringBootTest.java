@@ -7,7 +7,6 @@ import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Daemon;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
@@ -41,7 +40,7 @@ class JdbcSpringBootTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     private ClusterBuilder members(int count) throws IOException {
-        return clusters.in(folder).members(count).dcs(Dcs.etcd(clusters.etcd(folder).port()));
+        return clusters.onEtcd(folder).members(count);
     }
 
     private Daemon java(Cluster cluster, String... arguments) throws IOException {

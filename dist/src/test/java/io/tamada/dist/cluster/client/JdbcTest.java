@@ -62,10 +62,6 @@ class JdbcTest {
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
-    private ClusterBuilder twoMembers() throws Exception {
-        return clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port()));
-    }
-
     static String url(Cluster cluster) {
         return cluster.members().stream()
                 .map(Member::restAddress)
@@ -120,7 +116,7 @@ class JdbcTest {
                 Certificates.authority(folder.resolve("ca")).sign("pg", "127.0.0.1");
         Files.setPosixFilePermissions(tls.key(), PosixFilePermissions.fromString("rw-------"));
         Cluster cluster =
-                twoMembers()
+                clusters.pair(folder)
                         .timings(new Timings(12, 1, 5))
                         .parameters(
                                 "ssl: 'on'",
@@ -233,7 +229,7 @@ class JdbcTest {
     @Test
     @Tag("full")
     void a_primary_without_agents_keeps_its_connections_and_gets_new_ones() throws Exception {
-        Cluster cluster = twoMembers().membersOnOnePort(2).start();
+        Cluster cluster = clusters.pair(folder).membersOnOnePort(2).start();
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.membersExcept(primary).getFirst();
         List<DataSource> running = List.of(source(cluster, ""), viaClient(standby));
@@ -313,7 +309,7 @@ class JdbcTest {
     @Tag("full")
     @ValueSource(strings = {"Tamada", "Patroni"})
     void standbys_serve_while_they_are_eligible(String software) throws Exception {
-        Cluster cluster = start(twoMembers(), software);
+        Cluster cluster = start(clusters.pair(folder), software);
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.membersExcept(primary).getFirst();
         DataSource any = source(cluster, "?targetServerType=secondary");
@@ -353,7 +349,7 @@ class JdbcTest {
         Certificates.Signed client = authority.signRsa("application", "127.0.0.1");
         String files = "certfile: %s, keyfile: %s".formatted(own.certificate(), own.key());
         Cluster cluster =
-                twoMembers()
+                clusters.onEtcd(folder)
                         .members(1)
                         .settings(
                                 """

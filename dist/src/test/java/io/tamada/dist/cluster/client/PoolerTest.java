@@ -8,8 +8,6 @@ import io.tamada.dist.Programs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.ClusterBuilder;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.PgBouncer;
 import io.tamada.harness.PooledClient;
@@ -60,19 +58,15 @@ class PoolerTest {
     }
 
     private Cluster start(String options, String settings) throws Exception {
-        Cluster cluster = builder().settings(settings).build();
+        Cluster cluster = clusters.pair(folder).settings(settings).build();
         addPoolers(cluster, options);
         return started(cluster);
     }
 
     Cluster startOneMember() throws IOException {
-        Cluster cluster = builder().members(1).build();
+        Cluster cluster = clusters.onEtcd(folder).members(1).build();
         addPoolers(cluster, "pause_timeout: 30");
         return started(cluster);
-    }
-
-    private ClusterBuilder builder() throws IOException {
-        return clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port()));
     }
 
     private void addPoolers(Cluster cluster, String options) throws IOException {
@@ -286,7 +280,7 @@ class PoolerTest {
                         .start()
                         .awaitPrimary();
         Cluster cluster =
-                builder()
+                clusters.pair(folder)
                         .dynamic(
                                 "standby_cluster: {host: 127.0.0.1, port: "
                                         + source.postgresPort()
@@ -380,7 +374,7 @@ class PoolerTest {
     @Test
     @Tag("full")
     void processes_that_share_a_port_are_paused_only_through_their_sockets() throws Exception {
-        Cluster cluster = builder().members(1).build();
+        Cluster cluster = clusters.onEtcd(folder).members(1).build();
         Member member = cluster.members().getFirst();
         PgBouncer first = clusters.closing(new PgBouncer(member, "pause_timeout: 30"));
         String shared =
@@ -534,7 +528,7 @@ class PoolerTest {
     @Tag("full")
     @ValueSource(booleans = {true, false})
     void a_pooler_is_resumed_when_its_agent_is_killed_or_frozen(boolean killed) throws Exception {
-        Cluster cluster = builder().build();
+        Cluster cluster = clusters.pair(folder).build();
         addPoolers(cluster, "pause_timeout: 200, resume_timeout: " + (killed ? 600 : 3));
         Member primary = started(cluster).awaitPrimary();
         Member standby = cluster.standbys().getFirst();

@@ -7,7 +7,6 @@ import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Verdicts;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Timings;
 import io.tamada.testkit.internal.Eventually;
@@ -27,11 +26,7 @@ class ElectionTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     private Cluster twoMembers(String dynamic) throws Exception {
-        ClusterBuilder builder =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .timings(new Timings(10, 1, 4));
+        ClusterBuilder builder = clusters.pair(folder).timings(new Timings(10, 1, 4));
         Cluster cluster = builder.dynamic(dynamic).start();
         cluster.awaitSynchronousStandby();
         cluster.awaitPrimary().query("CREATE TABLE t (i int)");

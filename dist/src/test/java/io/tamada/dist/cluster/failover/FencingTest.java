@@ -8,7 +8,6 @@ import io.tamada.dist.cluster.fixture.Verdicts;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.Freezer;
@@ -58,11 +57,7 @@ class FencingTest {
     }
 
     private Cluster cluster(String leaseGuard) throws Exception {
-        return clusters.in(folder)
-                .members(2)
-                .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                .settings("lease_guard: " + leaseGuard)
-                .start();
+        return clusters.pair(folder).settings("lease_guard: " + leaseGuard).start();
     }
 
     /// @return when the other member was first seen with the leader key

@@ -6,7 +6,6 @@ import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Verdicts;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.Freezer;
@@ -90,9 +89,7 @@ class LostCommitsTest {
     }
 
     private Cluster start(Path folder, String dynamic) throws IOException {
-        return clusters.in(folder)
-                .members(2)
-                .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+        return clusters.pair(folder)
                 .dynamic(dynamic)
                 .settings(
                         "postgresql: {pre_promote: \"sh -c 'while test -e %s; do sleep 0.1; done'\"}"

@@ -99,12 +99,7 @@ class OutagesTest {
 
     @Test
     void a_changed_password_stops_nothing_and_a_reload_repairs_it() throws Exception {
-        Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .dynamic(QUICK)
-                        .start();
+        Cluster cluster = clusters.pair(folder).dynamic(QUICK).start();
         Member primary = cluster.awaitPrimary();
         try (Connection admin = primary.connect("postgres")) {
             Sql.query(admin, "ALTER ROLE postgres PASSWORD 'changed'");
@@ -129,12 +124,7 @@ class OutagesTest {
     @Test
     void a_full_primary_releases_a_lost_synchronous_standby() throws Exception {
         Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .dynamic(QUICK)
-                        .dynamic("{synchronous_mode: true}")
-                        .start();
+                clusters.pair(folder).dynamic(QUICK).dynamic("{synchronous_mode: true}").start();
         cluster.awaitSynchronousStandby();
         Member primary = cluster.awaitPrimary();
         List<Connection> clients = new ArrayList<>();
@@ -169,8 +159,7 @@ class OutagesTest {
 
     @Test
     void a_hung_postmaster_is_replaced() throws Exception {
-        Cluster cluster =
-                clusters.in(folder).members(2).dynamic("{primary_start_timeout: 30}").start();
+        Cluster cluster = clusters.pair(folder).dynamic("{primary_start_timeout: 30}").start();
         Member primary = cluster.awaitPrimary();
 
         Freezer.freeze(primary.postmaster().orElseThrow());
@@ -242,8 +231,7 @@ class OutagesTest {
     @Test
     void a_logical_consumer_that_confirms_nothing_does_not_block_the_switchover() throws Exception {
         Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
+                clusters.pair(folder)
                         .parameters("wal_level: logical", "wal_sender_timeout: 0")
                         .dynamic("{ignore_slots: [{name: feed}]}")
                         .start();
@@ -294,7 +282,7 @@ class OutagesTest {
 
     @Test
     void a_stalled_checkpoint_after_the_promotion_is_reported_and_runs_once() throws Exception {
-        Cluster cluster = clusters.in(folder).members(2).start();
+        Cluster cluster = clusters.pair(folder).start();
         Member primary = cluster.awaitPrimary();
         Member next = cluster.membersExcept(primary).getFirst();
         Freezer.freeze(process(next, "checkpointer"));
@@ -311,8 +299,7 @@ class OutagesTest {
 
     @Test
     void a_stalled_promotion_gives_way_in_synchronous_mode() throws Exception {
-        Cluster cluster =
-                clusters.in(folder).members(2).dynamic("{synchronous_mode: true}").start();
+        Cluster cluster = clusters.pair(folder).dynamic("{synchronous_mode: true}").start();
         cluster.awaitSynchronousStandby();
         Member primary = cluster.awaitPrimary();
         Member next = cluster.membersExcept(primary).getFirst();
@@ -339,7 +326,7 @@ class OutagesTest {
 
     @Test
     void a_standby_that_can_not_log_in_to_replicate_says_so() throws Exception {
-        Cluster cluster = clusters.in(folder).members(2).start();
+        Cluster cluster = clusters.pair(folder).start();
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.standbys().getFirst();
         primary.query("ALTER ROLE " + Account.REPLICATION.user() + " NOLOGIN");

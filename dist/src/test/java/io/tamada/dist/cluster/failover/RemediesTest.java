@@ -7,12 +7,9 @@ import io.tamada.dist.Programs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Verdicts;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.ClusterBuilder;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.testkit.internal.Eventually;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,10 +27,6 @@ class RemediesTest {
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
-    private ClusterBuilder pair() throws IOException {
-        return clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port()));
-    }
-
     private static void awaitAlarm(Member member, String text) {
         Eventually.await(
                 member + " reports: " + text,
@@ -45,7 +38,7 @@ class RemediesTest {
     @Tag("full")
     void a_standby_that_was_promoted_by_hand_leads_only_if_an_operator_chooses_it()
             throws Exception {
-        Cluster cluster = pair().dynamic("synchronous_mode: true").start();
+        Cluster cluster = clusters.pair(folder).dynamic("synchronous_mode: true").start();
         cluster.awaitSynchronousStandby();
         Member leader = cluster.awaitPrimary();
         Member promoted = cluster.standbys().getFirst();
@@ -96,7 +89,10 @@ class RemediesTest {
     @Tag("full")
     void a_stranger_at_the_leaders_address_and_serializable_sessions_do_not_block_a_failover()
             throws Exception {
-        Cluster cluster = pair().parameters("default_transaction_isolation: serializable").build();
+        Cluster cluster =
+                clusters.pair(folder)
+                        .parameters("default_transaction_isolation: serializable")
+                        .build();
         Member lost = cluster.members().getFirst();
         lost.start();
         cluster.awaitPrimary();
@@ -143,7 +139,8 @@ class RemediesTest {
                         """
                                 .formatted(pid));
         Cluster cluster =
-                pair().settings(
+                clusters.pair(folder)
+                        .settings(
                                 "postgresql: {create_replica_methods: [restore, basebackup], restore: {command: 'sh %s', keep_data: true}}"
                                         .formatted(script))
                         .build();
@@ -163,7 +160,11 @@ class RemediesTest {
 
     @Test
     void a_removed_secret_is_shown_only_after_a_login() throws Exception {
-        Cluster cluster = pair().members(1).settings("journal: {observations: true}").start();
+        Cluster cluster =
+                clusters.onEtcd(folder)
+                        .members(1)
+                        .settings("journal: {observations: true}")
+                        .start();
         Member member = cluster.awaitPrimary();
         for (String command : List.of("sshpass -p hidden scp %p backup:", "true")) {
             cluster.ctl("edit-config", "--force", "-q", "-p", "archive_command=" + command);

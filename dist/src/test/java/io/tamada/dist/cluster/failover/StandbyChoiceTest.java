@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.Freezer;
@@ -30,8 +29,7 @@ class StandbyChoiceTest {
     @Test
     void commits_are_released_when_a_wal_sender_reads_the_names_late() throws Exception {
         Cluster cluster =
-                clusters.in(folder)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                clusters.onEtcd(folder)
                         .dynamic("synchronous_mode: true")
                         .parameters(
                                 "wal_sender_timeout: 0",
@@ -81,9 +79,8 @@ class StandbyChoiceTest {
     @Test
     void the_other_site_takes_over_with_every_commit() throws Exception {
         Cluster cluster =
-                clusters.in(folder)
+                clusters.onEtcd(folder)
                         .members(3)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
                         .dynamic("synchronous_mode: true")
                         .dynamic("synchronous_cross_site: prefer_remote")
                         .build();

@@ -9,7 +9,6 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Sql;
 import io.tamada.harness.Timings;
@@ -38,8 +37,7 @@ class StrictFailoverTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     private ClusterBuilder strict() throws IOException {
-        return clusters.in(folder)
-                .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+        return clusters.onEtcd(folder)
                 .timings(new Timings(10, 1, 4))
                 .dynamic("{synchronous_mode: quorum, synchronous_mode_strict: true}");
     }

@@ -45,7 +45,7 @@ class WatchdogTest {
     void the_watchdog_is_armed_only_on_the_leader_and_resets_a_host_whose_agent_is_frozen()
             throws Exception {
         Path machine = compiledMachine();
-        Cluster cluster = clusters.in(folder).timings(TIMINGS).start();
+        Cluster cluster = clusters.pair(folder).timings(TIMINGS).start();
         Member first = cluster.awaitPrimary();
         Member watched = watchedStandby(cluster, machine);
         assertThat(told(watched)).isEmpty();

@@ -156,8 +156,7 @@ class HostTroubleTest {
                         """);
         assertThat(callback.toFile().setExecutable(true)).isTrue();
         Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
+                clusters.pair(folder)
                         .settings(
                                 "postgresql: {callbacks: {on_start: '%1$s', on_stop: '%1$s', on_role_change: '%1$s'}}"
                                         .formatted(callback))

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.node.TamadaNode;
 import io.tamada.testkit.BusyJvm;
@@ -48,8 +47,7 @@ class BusyApplicationTest {
 
     @Test
     void a_cluster_starts_renews_and_hands_over() throws Exception {
-        Cluster cluster =
-                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).build();
+        Cluster cluster = clusters.pair(folder).build();
         Member one = cluster.members().getFirst();
         Member two = cluster.members().getLast();
         ProxySelector.setDefault(new RecordingProxies());

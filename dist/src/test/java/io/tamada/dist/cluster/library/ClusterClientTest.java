@@ -17,7 +17,6 @@ import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Account;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Files;
@@ -48,8 +47,7 @@ class ClusterClientTest {
 
     private Cluster start() throws Exception {
         Cluster cluster =
-                clusters.in(folder)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                clusters.onEtcd(folder)
                         .dynamic("{synchronous_mode: true, synchronous_mode_strict: true}")
                         .start();
         cluster.awaitSynchronousStandby();
@@ -301,8 +299,7 @@ class ClusterClientTest {
 
     @Test
     void a_restart_right_after_a_change_applies_it() throws Exception {
-        Cluster cluster =
-                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
+        Cluster cluster = clusters.pair(folder).start();
         ClusterClient client = client(cluster);
 
         changeMaxConnections(client, 70);

@@ -8,7 +8,6 @@ import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.ha.HaEvent;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.node.NodeException;
 import io.tamada.node.TamadaNode;
@@ -36,8 +35,7 @@ class NodeInProcessTest {
 
     @Test
     void nodes_detach_hand_over_and_leave_nothing_behind() throws Exception {
-        Cluster cluster =
-                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).build();
+        Cluster cluster = clusters.pair(folder).build();
         Member one = cluster.members().getFirst();
         Member two = cluster.members().getLast();
         Set<String> properties = System.getProperties().stringPropertyNames();

@@ -6,7 +6,6 @@ import io.tamada.dist.Programs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
 import io.tamada.pg.internal.Credentials;
@@ -62,9 +61,7 @@ class LibpqVariablesTest {
                         signed.both(), PosixFilePermissions.fromString("rw-------"));
         revoke(authority, signed);
         Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                clusters.pair(folder)
                         .parameters(
                                 "ssl: 'on'",
                                 "ssl_max_protocol_version: TLSv1.2",

@@ -10,7 +10,6 @@ import io.tamada.dist.cluster.fixture.Verdicts;
 import io.tamada.harness.Account;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
 import io.tamada.testkit.internal.Eventually;
@@ -102,12 +101,7 @@ class RehearsalTest {
 
     @Test
     void a_primary_rehearses_what_it_needs_to_rejoin() throws Exception {
-        Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .dynamic("ttl: 120")
-                        .start();
+        Cluster cluster = clusters.pair(folder).dynamic("ttl: 120").start();
         Member primary = cluster.awaitPrimary();
 
         primary.edit(
@@ -128,8 +122,7 @@ class RehearsalTest {
 
     @Test
     void an_altered_role_is_noticed_in_a_pause_and_not_tried_again_and_again() throws Exception {
-        Cluster cluster =
-                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
+        Cluster cluster = clusters.pair(folder).start();
         Member primary = cluster.awaitPrimary();
         Verdicts.awaitRehearsed(cluster);
         cluster.ctl("pause", "--wait");
@@ -209,11 +202,7 @@ class RehearsalTest {
 
     @Test
     void patroni_and_an_earlier_release_are_rehearsed_without_effect() throws Exception {
-        Cluster cluster =
-                clusters.in(folder)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .dynamic("failsafe_mode: true")
-                        .build();
+        Cluster cluster = clusters.onEtcd(folder).dynamic("failsafe_mode: true").build();
         Member today = cluster.members().getFirst();
         today.start();
         cluster.awaitPrimary();
@@ -249,9 +238,7 @@ class RehearsalTest {
     @Test
     void rules_that_only_a_primary_has_are_not_expected_of_a_standby() throws Exception {
         Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                clusters.pair(folder)
                         .settings(
                                 "postgresql: {pg_hba_replica: [local all all scram-sha-256, host replication all all scram-sha-256]}")
                         .start();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
@@ -23,9 +22,7 @@ class DelayedStandbyTest {
     void paused_replay_on_a_delayed_standby_stays_paused_and_is_listed(@TempDir Path folder)
             throws Exception {
         Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                clusters.pair(folder)
                         .dynamic("postgresql: {recovery_conf: {recovery_min_apply_delay: 1s}}")
                         .start();
         Member standby = cluster.standbys().getFirst();

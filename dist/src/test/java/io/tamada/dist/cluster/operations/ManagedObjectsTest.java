@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dist.Programs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.JsonTree;
 import io.tamada.harness.Member;
 import io.tamada.testkit.internal.Eventually;
@@ -51,12 +50,7 @@ class ManagedObjectsTest {
 
     @Test
     void the_slots_of_departed_members_give_way_and_the_limit_is_named() throws Exception {
-        Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .parameters("max_replication_slots: 4")
-                        .start();
+        Cluster cluster = clusters.pair(folder).parameters("max_replication_slots: 4").start();
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.standbys().getFirst();
         for (String name : List.of("x1", "x2", "x3", "x4")) {
@@ -87,12 +81,7 @@ class ManagedObjectsTest {
 
     @Test
     void changes_that_bypass_the_agent_are_reported_until_they_are_undone() throws Exception {
-        Cluster cluster =
-                clusters.in(folder)
-                        .members(1)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .parameters("work_mem: 8MB")
-                        .start();
+        Cluster cluster = clusters.onEtcd(folder).members(1).parameters("work_mem: 8MB").start();
         Member primary = cluster.awaitPrimary();
         primary.query("ALTER SYSTEM SET work_mem = '9MB'");
         Files.writeString(
@@ -116,8 +105,7 @@ class ManagedObjectsTest {
 
     @Test
     void a_new_address_is_published_when_the_server_listens_on_it() throws Exception {
-        Cluster cluster =
-                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
+        Cluster cluster = clusters.pair(folder).start();
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.standbys().getFirst();
         String source =
@@ -161,9 +149,7 @@ class ManagedObjectsTest {
             throws Exception {
         Path initdb = Programs.unpacked("postgresql-18", "usr/lib/postgresql/18/bin/initdb");
         Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                clusters.pair(folder)
                         .postgres(initdb.resolveSibling(""))
                         .parameters("wal_level: logical")
                         .start();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dist.Programs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Cluster;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Timings;
 import io.tamada.testkit.internal.Eventually;
@@ -53,12 +52,7 @@ class RealDeploymentsTest {
     @Test
     void a_takeover_from_patroni_releases_no_waiting_commit() throws Exception {
         Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .timings(new Timings(30, 1, 10))
-                        .dynamic(STRICT)
-                        .build();
+                clusters.pair(folder).timings(new Timings(30, 1, 10)).dynamic(STRICT).build();
         Member primary = cluster.members().getFirst();
         Member standby = cluster.members().getLast();
         primary.start(Programs.patroni());
@@ -112,8 +106,7 @@ class RealDeploymentsTest {
 
     @Test
     void a_copy_of_the_leader_does_not_start_its_server() throws Exception {
-        Cluster cluster =
-                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
+        Cluster cluster = clusters.pair(folder).start();
         Member leader = cluster.awaitPrimary();
         Member copy = cluster.membersExcept(leader).getFirst();
         copy.stop();

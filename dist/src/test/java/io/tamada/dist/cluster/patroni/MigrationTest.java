@@ -38,8 +38,7 @@ class MigrationTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     private ClusterBuilder strict() throws Exception {
-        return clusters.in(folder)
-                .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+        return clusters.onEtcd(folder)
                 .timings(new Timings(30, 1, 10))
                 .dynamic("{synchronous_mode: true, synchronous_mode_strict: true}");
     }

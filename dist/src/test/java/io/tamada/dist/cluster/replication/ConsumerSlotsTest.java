@@ -43,9 +43,7 @@ class ConsumerSlotsTest {
     @Test
     void a_consumers_slot_is_kept_until_another_member_leads() throws Exception {
         Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                clusters.pair(folder)
                         .parameters("wal_level: logical")
                         .dynamic("slots: {old: {type: physical}}")
                         .start();
@@ -71,8 +69,7 @@ class ConsumerSlotsTest {
 
     @Test
     void a_former_primary_drops_slots_that_are_not_on_its_record() throws Exception {
-        Cluster cluster =
-                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
+        Cluster cluster = clusters.pair(folder).start();
         cluster.awaitHealthy();
         Member first = cluster.awaitPrimary();
         Member second = cluster.membersExcept(first).getFirst();

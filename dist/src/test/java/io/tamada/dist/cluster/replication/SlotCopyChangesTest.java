@@ -46,8 +46,7 @@ class SlotCopyChangesTest {
                 Programs.unpacked("postgresql-18", "usr/lib/postgresql/18/bin/initdb")
                         .resolveSibling("");
         cluster =
-                clusters.in(folder)
-                        .members(2)
+                clusters.pair(folder)
                         .postgres(programs)
                         .parameters("wal_level: logical", "hot_standby_feedback: true")
                         .start();
