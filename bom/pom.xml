@@ -6,7 +6,7 @@
   <!-- No parent: an importing project must get these versions and no others. -->
   <groupId>io.tamada</groupId>
   <artifactId>tamada-bom</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
 
   <name>Tamada BOM</name>
@@ -59,107 +59,107 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-ha-core</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-io</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-dcs-support</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-operations</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-configuration</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-testkit</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-pg-manager</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-dcs-raft</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-dcs-etcd</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-dcs-zookeeper</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-dcs-consul</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-dcs-kubernetes</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-rest-api</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-citus</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-node</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-jdbc</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-client</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-testkit-cluster</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-agent-cli</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-ctl-cli</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-simulator</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
       </dependency>
 
       <!-- The tested versions of the dependencies that the backends' client libraries share. Without them Maven picks

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tamada</groupId>
     <artifactId>tamada-parent</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
 
   <artifactId>tamada-dcs-etcd</artifactId>

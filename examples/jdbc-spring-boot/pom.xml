@@ -31,7 +31,7 @@
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-jdbc</artifactId>
-      <version>0.7.0</version>
+      <version>0.8.0</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
