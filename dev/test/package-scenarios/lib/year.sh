@@ -121,8 +121,8 @@ turn_on_tls() {
     block security 'Turn on TLS' 2 | round
     run "$proxy" <<<'! curl -f http://10.0.0.1:8008/health'
     eventually prints 2 sql "$any_primary" 'SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE ssl'
-    block security 'Turn on TLS' 3 >"$work/host1/rules.yml"
-    run 1 <<<'tamadactl edit-config --force --apply /rules.yml'
+    # `--generate-config` has put the server's rules into the member's file, where they override the dynamic configuration.
+    block security 'Turn on TLS' 3 | round
     eventually clear_text_fails
 }
 
