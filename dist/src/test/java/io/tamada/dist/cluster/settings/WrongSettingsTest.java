@@ -159,8 +159,7 @@ class WrongSettingsTest {
         }
         return verdict.at("reasons").items().stream()
                 .filter(reason -> reason.at("cause").value() == null)
-                .filter(reason ->
-                        started.hasPassed() || !STARTING.contains(reason.at("code").text()))
+                .filter(reason -> started.hasPassed() || !mayEndByItself(reason))
                 .map(reason ->
                         "%s, %s, %s"
                                 .formatted(
@@ -170,6 +169,11 @@ class WrongSettingsTest {
                 .filter(text -> text.contains(victim.name()) || text.startsWith("dcs_voter_lost"))
                 .findFirst()
                 .orElse(null);
+    }
+
+    private static boolean mayEndByItself(JsonTree reason) {
+        return reason.at("severity").text().equals("note")
+                || STARTING.contains(reason.at("code").text());
     }
 
     /// The victim is the preferred successor. If its mistake concerns a rewind, it is the one lost.
