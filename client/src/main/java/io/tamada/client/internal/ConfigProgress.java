@@ -1,6 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.internal.PendingRestartCodec;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
@@ -8,7 +9,6 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Versioned;
 import io.tamada.operations.protocol.LiveDocument;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -175,19 +175,11 @@ final class ConfigProgress {
 
     /// Whether the member key has the `pending_restart_reason` of a status document.
     private boolean isPublished(@Nullable Object reasons) {
-        Map<String, PendingRestart.Change> changes = new HashMap<>();
-        if (reasons instanceof Map<?, ?> all) {
-            all.forEach((name, value) -> {
-                if (value instanceof Map<?, ?> change) {
-                    changes.put(
-                            String.valueOf(name),
-                            new PendingRestart.Change(
-                                    Objects.toString(change.get("old_value"), "?"),
-                                    Objects.toString(change.get("new_value"), "?")));
-                }
-            });
-        }
-        return member.pendingRestart().reasons().equals(changes);
+        PendingRestart reported =
+                reasons instanceof Map<?, ?> all
+                        ? PendingRestartCodec.decode(all, _ -> {})
+                        : PendingRestart.NONE;
+        return member.pendingRestart().equals(reported);
     }
 
     private static boolean isRunning(@Nullable String state) {

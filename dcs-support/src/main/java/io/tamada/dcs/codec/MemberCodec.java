@@ -3,6 +3,7 @@ package io.tamada.dcs.codec;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.KeyPaths;
+import io.tamada.dcs.internal.PendingRestartCodec;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -18,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,7 +71,7 @@ final class MemberCodec {
         }
         if (member.pendingRestart().isPending()) {
             out.put("pending_restart", true);
-            out.put("pending_restart_reason", reasons(member.pendingRestart()));
+            out.put("pending_restart_reason", PendingRestartCodec.encode(member.pendingRestart()));
         }
         put(out, "xlog_location", number(member.position()));
         put(out, "replay_lsn", nonZero(member.replayed()));
@@ -101,18 +101,6 @@ final class MemberCodec {
 
     private static @Nullable Long nonZero(@Nullable Lsn position) {
         return position == null || position.isZero() ? null : position.value();
-    }
-
-    private static Map<String, Object> reasons(PendingRestart pending) {
-        Map<String, Object> out = new LinkedHashMap<>();
-        pending.reasons()
-                .forEach((name, change) -> {
-                    Map<String, Object> values = new LinkedHashMap<>();
-                    values.put("old_value", change.oldValue());
-                    values.put("new_value", change.newValue());
-                    out.put(name, values);
-                });
-        return out;
     }
 
     static MemberStatus decode(MemberName name, String text, List<String> problems) {
@@ -183,19 +171,8 @@ final class MemberCodec {
         if (map == null) {
             return PendingRestart.NONE;
         }
-        Map<String, PendingRestart.Change> reasons = new LinkedHashMap<>();
-        map.forEach((setting, value) -> {
-            if (value instanceof Map<?, ?> change) {
-                reasons.put(
-                        String.valueOf(setting),
-                        new PendingRestart.Change(
-                                Objects.toString(change.get("old_value"), "?"),
-                                Objects.toString(change.get("new_value"), "?")));
-            } else {
-                in.problem("pending_restart_reason." + setting + " is not an object");
-            }
-        });
-        return new PendingRestart(reasons);
+        return PendingRestartCodec.decode(
+                map, name -> in.problem("pending_restart_reason." + name + " is not an object"));
     }
 
     private static @Nullable String connUrl(Fields in) {
