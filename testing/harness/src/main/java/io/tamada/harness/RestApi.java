@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A member's REST API, as a load balancer and an operator use it.
 public final class RestApi {
@@ -74,6 +75,12 @@ public final class RestApi {
         successful(command("PATCH", "/config", changes));
     }
 
+    /// Changes the tags of any member. A null value removes the tag.
+    public void tag(String member, Map<String, ? extends @Nullable Object> tags)
+            throws IOException {
+        successful(command("PATCH", "/members/" + member + "/tags", tags));
+    }
+
     static HttpResponse<String> successful(HttpResponse<String> response) throws IOException {
         if (response.statusCode() != 200) {
             throw new IOException(response + ": " + response.body());
@@ -81,7 +88,8 @@ public final class RestApi {
         return response;
     }
 
-    private HttpResponse<String> command(String method, String path, Map<String, Object> body)
+    private HttpResponse<String> command(
+            String method, String path, Map<String, ? extends @Nullable Object> body)
             throws IOException {
         return send(
                 asOperator(path)

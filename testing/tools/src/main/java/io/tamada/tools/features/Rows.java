@@ -5,11 +5,13 @@ import static io.tamada.tools.features.Clock.time;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.OperationResult;
 import io.tamada.client.SwitchoverRequest;
+import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.RestApi;
 import io.tamada.tools.Backend;
 import io.tamada.tools.StepFailed;
 import io.tamada.tools.features.Row.Section;
+import io.tamada.tools.features.Stage.Absence;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.sql.Connection;
@@ -17,9 +19,11 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Everything that is measured, in the order of the table.
 final class Rows {
@@ -31,6 +35,11 @@ final class Rows {
 
     /// Long enough for the JIT compiler, and to resolve a few percent.
     private static final Duration THOROUGHLY = Duration.ofSeconds(8);
+
+    private static final String TAG = "noloadbalance";
+    private static final Map<String, Object> TAGGED = Map.of(TAG, true);
+    private static final Map<String, @Nullable Object> UNTAGGED =
+            Collections.singletonMap(TAG, null);
 
     private interface Use {
         double of(Stage stage) throws Exception;
@@ -77,6 +86,7 @@ final class Rows {
                 both("`version`", s -> time(() -> s.ctl("version", s.scope()))).within(1),
                 both("`query`", ctl("query", "--command", Stage.SELECT)).within(1),
                 own("`why`", ctl("why")),
+                own("`clusters`", ctl("clusters")),
                 own("`edit-config --check`", ctl("edit-config", "--check", "--pg", "work_mem=1MB")),
                 both(
                                 "`edit-config`, until all servers use the value",
@@ -134,6 +144,9 @@ final class Rows {
                                                         "--candidate",
                                                         standby.name())))
                         .within(0.5),
+                own("`tag`", s -> tagByCommand(s).leaving()),
+                own("`drain` of a standby", s -> drainByCommand(s).leaving()),
+                own("`undrain`", s -> drainByCommand(s).returning()),
                 own("`doctor`", s -> time(s::doctor)));
     }
 
@@ -158,7 +171,10 @@ final class Rows {
                                         post(
                                                 leader,
                                                 "/failover",
-                                                Map.of("candidate", standby.name())))));
+                                                Map.of("candidate", standby.name())))),
+                own("`PATCH /members/{name}/tags`", s -> tagByRequest(s).leaving()),
+                own("`POST /members/{name}/drain` of a standby", s -> drainByRequest(s).leaving()),
+                own("`POST /members/{name}/undrain`", s -> drainByRequest(s).returning()));
     }
 
     private static List<Row> calls() {
@@ -173,6 +189,7 @@ final class Rows {
                                 })),
                 own("`state()`", call(ClusterClient::state)),
                 own("`health()`", call(ClusterClient::health)),
+                own("`ClientBuilder.clusters()`", s -> time(() -> s.clients().clusters())),
                 own(
                         "`editConfig()`, until all servers use the value",
                         s ->
@@ -197,7 +214,10 @@ final class Rows {
                                                 s.client()
                                                         .switchover(
                                                                 SwitchoverRequest.to(
-                                                                        standby.name()))))));
+                                                                        standby.name()))))),
+                own("`tag()`", s -> tagByCall(s).leaving()),
+                own("`drain()` of a standby", s -> drainByCall(s).leaving()),
+                own("`undrain()`", s -> drainByCall(s).returning()));
     }
 
     private static List<Row> driver() {
@@ -309,6 +329,46 @@ final class Rows {
         double millis = time(action);
         undo.run();
         return millis;
+    }
+
+    private static Absence tagByCommand(Stage s) throws Exception {
+        return s.exclude(
+                (_, standby) -> s.ctl("tag", s.scope(), standby.name(), TAG + "=true", "--force"),
+                (_, standby) -> s.ctl("tag", s.scope(), standby.name(), "--unset", TAG, "--force"));
+    }
+
+    private static Absence tagByRequest(Stage s) throws Exception {
+        return s.exclude(
+                (leader, standby) -> leader.rest().tag(standby.name(), TAGGED),
+                (leader, standby) -> leader.rest().tag(standby.name(), UNTAGGED));
+    }
+
+    private static Absence tagByCall(Stage s) throws Exception {
+        ClusterClient client = s.client();
+        return s.exclude(
+                (_, standby) -> done(client.tag(standby.name(), TAGGED)),
+                (_, standby) -> done(client.tag(standby.name(), UNTAGGED)));
+    }
+
+    private static Absence drainByCommand(Stage s) throws Exception {
+        return s.exclude(
+                (_, standby) -> s.ctl("drain", s.scope(), standby.name(), "--force"),
+                (_, standby) -> s.ctl("undrain", s.scope(), standby.name(), "--force"));
+    }
+
+    private static Absence drainByRequest(Stage s) throws Exception {
+        return s.exclude(
+                (leader, standby) ->
+                        post(leader, "/members/" + standby.name() + "/drain", Map.of()),
+                (leader, standby) ->
+                        post(leader, "/members/" + standby.name() + "/undrain", Map.of()));
+    }
+
+    private static Absence drainByCall(Stage s) throws Exception {
+        ClusterClient client = s.client();
+        return s.exclude(
+                (_, standby) -> done(client.drain(standby.name())),
+                (_, standby) -> done(client.undrain(standby.name(), Cluster.TIMEOUT)));
     }
 
     private static double read(Connection connection) throws Exception {

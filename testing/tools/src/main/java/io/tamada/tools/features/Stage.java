@@ -1,5 +1,6 @@
 package io.tamada.tools.features;
 
+import io.tamada.client.ClientBuilder;
 import io.tamada.client.ClusterClient;
 import io.tamada.harness.Account;
 import io.tamada.harness.AcknowledgedWrites;
@@ -59,6 +60,9 @@ final class Stage implements AutoCloseable {
         void run(Member leader, Member standby) throws Exception;
     }
 
+    /// The times until a standby has left read balancing, and until it has returned.
+    record Absence(double leaving, double returning) {}
+
     Stage(ClusterBuilder builder, Path postgres) throws IOException {
         this.postgres = postgres;
         cluster = builder.build();
@@ -108,8 +112,12 @@ final class Stage implements AutoCloseable {
         }
     }
 
+    ClientBuilder clients() {
+        return ClusterClient.fromConfig(cluster.members().getFirst().configuration());
+    }
+
     ClusterClient openClient() {
-        return ClusterClient.fromConfig(cluster.members().getFirst().configuration()).open();
+        return clients().open();
     }
 
     /// Returns a client that stays open.
@@ -177,6 +185,22 @@ final class Stage implements AutoCloseable {
     double promote(Command command) throws Exception {
         return disturb((leader, standby) ->
                 Clock.time(() -> command.run(leader, standby), () -> writes(standby)));
+    }
+
+    /// Takes a standby out of read balancing, and brings it back. Each time lasts until the
+    /// standby's health check shows the change.
+    Absence exclude(Command command, Command undo) throws Exception {
+        Member leader = leader();
+        Member standby = cluster.membersExcept(leader).getFirst();
+        double leaving =
+                Clock.time(
+                        () -> command.run(leader, standby),
+                        () -> standby.rest().status("/replica") == 503);
+        double returning =
+                Clock.time(
+                        () -> undo.run(leader, standby),
+                        () -> standby.rest().status("/replica") == 200);
+        return new Absence(leaving, returning);
     }
 
     static boolean writes(Member member) throws SQLException {
