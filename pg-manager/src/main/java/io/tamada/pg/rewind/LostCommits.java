@@ -128,10 +128,11 @@ final class LostCommits implements AutoCloseable {
                             fork.at(),
                             because);
         }
-        return "%s%s committed transactions were lost in the failover: timeline %s from %s to %s, %s to %s%s"
+        return "%s%s committed %s lost in the failover: timeline %s from %s to %s, %s to %s%s"
                 .formatted(
                         readProblem == null ? "" : "at least ",
                         count,
+                        count == 1 ? "transaction was" : "transactions were",
                         fork.timeline(),
                         first.at(),
                         last.at(),

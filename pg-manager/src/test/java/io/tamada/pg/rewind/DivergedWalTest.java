@@ -477,7 +477,7 @@ class DivergedWalTest {
     @Test
     void a_repeated_attempt_makes_no_second_copy() throws IOException {
         loseACommit();
-        assertThat(save(ClusterStatus.UNKNOWN)).startsWith("1 committed transactions were lost");
+        assertThat(save(ClusterStatus.UNKNOWN)).startsWith("1 committed transaction was lost");
         one.succeed(reinit());
         assertRowIsSaved(".lost");
     }
@@ -526,7 +526,7 @@ class DivergedWalTest {
         Files.copy(
                 two.site().data.walDirectory().resolve("00000002.history"),
                 wal().resolve("00000002.history"));
-        assertThat(save(ClusterStatus.UNKNOWN)).startsWith("at least 1 committed transactions");
+        assertThat(save(ClusterStatus.UNKNOWN)).startsWith("at least 1 committed transaction was");
         assertThat(Files.readAllLines(assertRowIsSaved(".lost").resolve("transactions.txt")))
                 .hasSize(3);
     }

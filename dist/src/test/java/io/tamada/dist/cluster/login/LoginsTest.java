@@ -269,7 +269,7 @@ class LoginsTest {
 
         Verdicts.awaitRehearsed(cluster);
         assertThat(former.query("SELECT count(*) FROM written")).isEqualTo("0");
-        assertThat(former.log()).contains("1 committed transactions were lost");
+        assertThat(former.log()).contains("1 committed transaction was lost");
         assertThat(cluster.ctl("reinit", Cluster.SCOPE, former.name(), "--force", "--wait"))
                 .contains("completed");
         Verdicts.awaitRehearsed(cluster);
