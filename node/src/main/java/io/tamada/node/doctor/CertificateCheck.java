@@ -1,12 +1,18 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.model.Alarm.Severity;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
 import io.tamada.io.tls.CertificateExpiry;
 import io.tamada.io.tls.PemFiles;
+import io.tamada.rest.PeerSettings;
+import io.tamada.rest.RestSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,14 +34,45 @@ final class CertificateCheck implements HostCheck {
     @Override
     public List<Finding> run(DiagnosticContext context) {
         LocalConfiguration local = context.local();
+        Instant now = context.time().wall();
+        List<TlsFiles> configured = TlsFiles.all(local);
+        List<TlsFiles> ofDcs =
+                configured.stream()
+                        .filter(files -> files.section().equals(local.dcsSection()))
+                        .toList();
+        boolean https = configured.getFirst().certificate() != null;
+        List<Finding> all = expiring(https ? configured : ofDcs, now);
+        if (!https || verifiesRestCertificates(local)) {
+            return all;
+        }
+        // Only other clients may verify the REST API's certificates. An alarm would make the
+        // cluster degraded, and stop every procedure that waits for a healthy one.
+        List<Finding> alarms = expiring(ofDcs, now);
+        List<Finding> found = new ArrayList<>(alarms);
+        all.stream()
+                .filter(finding -> !alarms.contains(finding))
+                .forEach(finding -> found.add(finding.as(Severity.NOTE)));
+        return found;
+    }
+
+    /// Whether members or `tamadactl` with this configuration verify a certificate in a request to
+    /// the REST API.
+    private static boolean verifiesRestCertificates(LocalConfiguration local) {
+        ConfigDocument restapi = local.document().section("restapi");
+        try {
+            PeerSettings peers = PeerSettings.of(local.document().section("ctl"), restapi);
+            return peers.verification() != PeerSettings.Verification.NONE
+                    || RestSettings.of(restapi).verifiesClients();
+        } catch (IllegalArgumentException _) {
+            // The validation reports the invalid setting.
+            return true;
+        }
+    }
+
+    private List<Finding> expiring(List<TlsFiles> sections, Instant now) {
         CertificateExpiry all = new CertificateExpiry();
         Map<Path, List<X509Certificate>> authorities = new LinkedHashMap<>();
-        List<TlsFiles> configured = TlsFiles.all(local);
-        boolean https = configured.getFirst().certificate() != null;
-        for (TlsFiles files : configured) {
-            if (!https && !files.section().equals(local.dcsSection())) {
-                continue;
-            }
+        for (TlsFiles files : sections) {
             Path own = files.certificate();
             if (own != null) {
                 List<X509Certificate> chain = certificates(own, files.key(), files.password());
@@ -46,7 +83,7 @@ final class CertificateCheck implements HostCheck {
             }
         }
         authorities.forEach((file, bundle) -> all.addAuthorities(file.toString(), bundle));
-        return all.findings(context.time().wall());
+        return all.findings(now);
     }
 
     /// Reads the certificates in a file, or returns the previous ones if the file is unusable or

@@ -55,14 +55,19 @@ class CertificateCheckTest {
                                         .read(),
                                 time))
                 .stream()
-                .map(problem -> problem.code() + ": " + problem.text())
+                .map(problem ->
+                        problem.severity() + " " + problem.code().id() + ": " + problem.text())
                 .toList();
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                RAFT + "\nrestapi: {LISTEN, certfile: EXPIRED}",
+                RAFT + "\nrestapi: {LISTEN, certfile: EXPIRED, cafile: VALID}",
+                RAFT + "\nrestapi: {LISTEN, certfile: EXPIRED}\nctl: {verify_peers: chain}",
+                RAFT
+                        + "\nrestapi: {LISTEN, certfile: VALID, cafile: VALID, verify_client: required}\nctl: {certfile: EXPIRED, verify_peers: none}",
+                "restapi: {LISTEN, certfile: EXPIRED}\netcd3: {host: '127.0.0.1:2', protocol: https, cert: EXPIRED, key: EXPIRED}",
                 RAFT + "\nrestapi: {LISTEN, certfile: VALID, cafile: EXPIRED}",
                 RAFT + "\nrestapi: {LISTEN, certfile: VALID}\nctl: {certfile: EXPIRED}",
                 RAFT + "\nrestapi: {LISTEN, certfile: VALID}\nctl: {cacert: EXPIRED}",
@@ -76,7 +81,32 @@ class CertificateCheckTest {
         assertThat(alarms(yaml))
                 .singleElement()
                 .asString()
-                .contains("certificate_expired", expired.both().toString());
+                .contains("CRITICAL certificate_expired", expired.both().toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                RAFT + "\nrestapi: {LISTEN, certfile: EXPIRED}",
+                RAFT
+                        + "\nrestapi: {LISTEN, certfile: EXPIRED, cafile: EXPIRED}\nctl: {insecure: true}"
+            })
+    void an_expired_certificate_that_the_members_do_not_verify_is_a_note(String yaml) {
+        assertThat(alarms(yaml))
+                .singleElement()
+                .asString()
+                .contains("NOTE certificate_expired", expired.both().toString());
+    }
+
+    @Test
+    void the_coming_expiry_of_a_certificate_that_the_members_do_not_verify_is_a_note() {
+        // The certificate is valid for ten days.
+        time.setWall(new SystemTime().wall().plus(Duration.ofDays(9).plusHours(6)));
+
+        assertThat(alarms(RAFT + "\nrestapi: {LISTEN, certfile: VALID}"))
+                .singleElement()
+                .asString()
+                .startsWith("NOTE certificate_expiring");
     }
 
     @Test

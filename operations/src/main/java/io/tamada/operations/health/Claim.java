@@ -4,6 +4,7 @@ import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.FailoverOutlook;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
@@ -49,6 +50,14 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
             for (ClusterHealth.Reason reason : health.reasons()) {
                 if (alarms.stream().anyMatch(reason.alarm()::is)) {
                     return guarantee.fails(reason.about() + ": " + reason.alarm().message());
+                }
+            }
+            // A note that leaves the cluster healthy is not among the reasons.
+            for (MemberStatus member : facts.members()) {
+                for (Alarm alarm : facts.alarms(member)) {
+                    if (alarms.stream().anyMatch(alarm::is)) {
+                        return guarantee.fails(member.name().value() + ": " + alarm.message());
+                    }
                 }
             }
             if (facts.servingLeader() == null) {

@@ -49,6 +49,18 @@ class MemberNotesTest {
     }
 
     @Test
+    void a_note_about_an_expired_certificate_refutes_the_claim_and_leaves_the_member_healthy() {
+        HealthFacts facts = withNote("certificate_expired", true);
+        ClusterHealth health = ClusterHealth.of(facts);
+
+        assertThat(health.isHealthy("a")).isTrue();
+        assertThat(Claim.all(facts, health, null))
+                .filteredOn(claim -> claim.id().equals("no_expired_certificate"))
+                .extracting(Claim::holds)
+                .containsExactly(false);
+    }
+
+    @Test
     void a_note_about_the_past_leaves_the_member_healthy() {
         assertThat(ClusterHealth.of(withNote("shutdown_blocked", true)).isHealthy("a")).isTrue();
     }
