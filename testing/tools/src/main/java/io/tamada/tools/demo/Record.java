@@ -1,15 +1,17 @@
 package io.tamada.tools.demo;
 
-import io.tamada.harness.ClassCache;
+import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Host;
+import io.tamada.harness.Member;
 import io.tamada.harness.Software;
 import io.tamada.tools.EtcdStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Records a class cache, to make later starts faster.
+/// Records the agent's class cache from one member of a small cluster. With it, a start takes half
+/// the CPU time.
 public final class Record {
 
     private Record() {}
@@ -28,7 +30,22 @@ public final class Record {
         if (arguments.length > 4) {
             cluster.dcs(new EtcdStore(folder, arguments[4], Host.LOOPBACK));
         }
-        ClassCache.record(cluster, output);
+        record(cluster.build(), output);
         System.exit(Files.exists(output) ? 0 : 1);
+    }
+
+    private static void record(Cluster cluster, Path output)
+            throws IOException, InterruptedException {
+        Member recorded = cluster.members().getFirst();
+        try {
+            recorded.environment().put("TAMADA_JAVA_OPTS", "-XX:AOTCacheOutput=" + output);
+            cluster.start();
+            cluster.awaitHealthy();
+            recorded.environment().clear();
+            cluster.ctl("list");
+            recorded.stop();
+        } finally {
+            cluster.discard();
+        }
     }
 }
