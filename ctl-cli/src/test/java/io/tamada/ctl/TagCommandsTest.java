@@ -196,4 +196,14 @@ class TagCommandsTest {
         goesDown("pg1");
         assertThat(client.drain("pg0").reason()).isEqualTo(Reason.NO_CANDIDATE);
     }
+
+    @Test
+    void a_drain_of_the_leader_is_not_refused_because_no_member_responds() {
+        List.of("pg0", "pg1", "pg2").forEach(member -> bench.api(member).close());
+
+        CtlFixture.CommandRun ran = bench.run("drain pg0 --dry-run");
+
+        assertThat(ran.out()).contains("Switch over from pg0");
+        assertThat(ran.code()).isZero();
+    }
 }

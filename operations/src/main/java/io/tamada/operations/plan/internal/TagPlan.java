@@ -159,7 +159,9 @@ public final class TagPlan {
                     "The cluster is paused, so no other member can replace %s; resume the cluster first"
                             .formatted(member));
         }
-        if (switchesOver() && standbys(after, this::mayLead).isEmpty()) {
+        // Without the leader's response, a standby that is slow to respond looks like a lost one.
+        boolean responded = facts.report(request.name()).problem() == null;
+        if (switchesOver() && responded && standbys(after, this::mayLead).isEmpty()) {
             return new Plan.Refused(
                     ErrorCode.NO_CANDIDATE,
                     member + " is the leader, and no other member can take over");
