@@ -2,14 +2,10 @@
 #
 # A tier (quick, all, full) includes those before it. The stages are:
 #   host        first, in the caller's tree and as the caller, who may be root
-#   root        needs root and mostly waits, so it runs in the caller's tree beside all later stages, one after another
 #   background  only computes, so it runs at the lowest priority beside the main stage
 #   main        one after another
 #   beside      mostly waits, so it runs beside the main stage, one after another
-#   last        builds again, so no other stage may use its tree meanwhile
-#
-# For root, the stages from `background` on run unprivileged in a copy of the tree (see dev/as-tester). power-loss builds and tests in
-# that copy, so it belongs to the host stage although it needs root.
+#   last        builds again, so nothing may run beside it
 #
 # `tests TAGS PATTERN` selects by JUnit tags and by the path of the source. Of the parts with the same tags, the first
 # that matches gets the test, and the last gets the rest. So every test belongs to exactly one part.
@@ -20,16 +16,15 @@
 part latest-release     all   host       dev/release/build-earlier --latest
 part ansible-lint       all   host       dev/lint/ansible-lint
 part releases           full  host       dev/release/build-earlier
+part package            full  host       as_root dev/test/package getting-started two-members local-dcs agent-upgrade
+part first-year         full  host       as_root dev/test/package first-year existing-server
+part ansible            full  host       as_root dev/test/package ansible
+part chores             full  host       as_root dev/test/package chores
+part image              full  host       as_root dev/test/image
+part kubernetes         full  host       as_root dev/test/kubernetes/test
 part power-loss         full  host       dev/test/power-loss
-
-part package            full  root       as_root dev/test/package getting-started two-members local-dcs agent-upgrade
-part first-year         full  root       as_root dev/test/package first-year existing-server
-part ansible            full  root       as_root dev/test/package ansible
-part chores             full  root       as_root dev/test/package chores
-part image              full  root       as_root dev/test/image
-part kubernetes         full  root       as_root dev/test/kubernetes/test
-part survival-delayed   full  root       as_root dev/chaos --survival --delay 20 --seconds 120 --seed 2
-part chaos-disks        full  root       as_root dev/chaos --disks --quorum --only 'power loss,disk frozen,site lost,standby stalled' --seconds 90 --seed 3
+part survival-delayed   full  host       as_root dev/chaos --survival --delay 20 --seconds 120 --seed 2
+part chaos-disks        full  host       as_root dev/chaos --disks --quorum --only 'power loss,disk frozen,site lost,standby stalled' --seconds 90 --seed 3
 
 part shellcheck         all   background dev/lint/shellcheck
 part actionlint         all   background dev/lint/actionlint
