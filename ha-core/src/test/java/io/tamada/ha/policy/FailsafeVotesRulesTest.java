@@ -47,7 +47,7 @@ class FailsafeVotesRulesTest {
     void without_a_majority_the_lease_is_left_free() {
         race().runCycle()
                 .goes(Rule.ASK_PEERS, Rule.ASK_VOTES, Rule.TOO_FEW_VOTES)
-                .because("c did not vote");
+                .because("c did not vote: timeout");
     }
 
     @Test

@@ -131,7 +131,8 @@ public final class FailsafeVotes {
             if (answer instanceof Consent.Accepted) {
                 votes++;
             } else {
-                d.because(member + " did not vote: " + (answer == null ? "unreachable" : answer));
+                String why = answer instanceof Consent.Denied(String reason) ? reason : "unreachable";
+                d.because(member + " did not vote: " + why);
             }
         }
         return votes >= list.majority();
