@@ -159,9 +159,7 @@ public final class TagPlan {
                     "The cluster is paused, so no other member can replace %s; resume the cluster first"
                             .formatted(member));
         }
-        // Without the leader's response, a standby that is slow to respond looks like a lost one.
-        boolean responded = facts.report(request.name()).problem() == null;
-        if (switchesOver() && responded && standbys(after, this::mayLead).isEmpty()) {
+        if (switchesOver() && hasResponded() && standbys(after, this::mayLead).isEmpty()) {
             return new Plan.Refused(
                     ErrorCode.NO_CANDIDATE,
                     member + " is the leader, and no other member can take over");
@@ -169,11 +167,17 @@ public final class TagPlan {
         return null;
     }
 
+    /// Whether the member has responded. If even the leader has not, the silence of a standby says
+    /// nothing about it, and the leader decides whether it can take over.
+    private boolean hasResponded() {
+        return facts.report(request.name()).problem() == null;
+    }
+
     private Plan ready(StoreServers.@Nullable Listing voters) {
         List<String> basis = new ArrayList<>();
         if (switchesOver()) {
             FailoverRequest toBest = new FailoverRequest.Switchover(request.name(), null, null);
-            Plan plan = new LeaderChangePlan(facts, toBest, true).plan();
+            Plan plan = new LeaderChangePlan(facts, toBest, hasResponded()).plan();
             if (!(plan instanceof Plan.Ready switchover)) {
                 return plan;
             }

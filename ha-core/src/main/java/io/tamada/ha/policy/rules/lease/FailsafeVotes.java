@@ -131,7 +131,8 @@ public final class FailsafeVotes {
             if (answer instanceof Consent.Accepted) {
                 votes++;
             } else {
-                String why = answer instanceof Consent.Denied(String reason) ? reason : "unreachable";
+                String why =
+                        answer instanceof Consent.Denied(String reason) ? reason : "unreachable";
                 d.because(member + " did not vote: " + why);
             }
         }
