@@ -554,12 +554,11 @@ public record AlarmCode(String id, Severity severity, String title, Duration gra
     /// * The `sslcert` and `sslrootcert` of its logins.
     /// * The files that are named in `restapi`, `ctl` and the DCS section.
     ///
-    /// Both codes are only notes for the files in `restapi` and `ctl` if the member's configuration
-    /// verifies no certificate of the REST API. That is so if it has no `ctl.certfile`, does not
-    /// turn on `ctl.verify_peers` or `restapi.verify_client`, and either names no CA or sets
-    /// `ctl.insecure`. The cluster then stays `healthy`, and the log and `tamadactl doctor` show
-    /// the note. The agent cannot know whether a load balancer or another client verifies the
-    /// certificate, so renew it all the same.
+    /// For the files in `restapi` and `ctl`, you get only a note if nobody verifies them. That is
+    /// the case if `ctl.insecure` is set, or if the REST API's certificate is self-signed and no CA
+    /// file is named. The cluster then stays `healthy`. Renew the certificate anyway, because a
+    /// load balancer may verify it. With `ctl.certfile`, `ctl.verify_peers` or
+    /// `restapi.verify_client`, the members verify each other, and you get the alarm.
     ///
     /// If a file has several CA certificates, the member checks those that have signed one of the
     /// above, or else the one that expires last. You must monitor the certificates of external DCS

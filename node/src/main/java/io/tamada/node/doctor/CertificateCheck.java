@@ -1,9 +1,11 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.io.tls.CertificateExpiry;
 import io.tamada.io.tls.PemFiles;
 import io.tamada.rest.PeerSettings;
@@ -40,9 +42,9 @@ final class CertificateCheck implements HostCheck {
                 configured.stream()
                         .filter(files -> files.section().equals(local.dcsSection()))
                         .toList();
-        boolean https = configured.getFirst().certificate() != null;
-        List<Finding> all = expiring(https ? configured : ofDcs, now);
-        if (!https || verifiesRestCertificates(local)) {
+        Path served = configured.getFirst().certificate();
+        List<Finding> all = expiring(served == null ? ofDcs : configured, now);
+        if (served == null || verifiesRestCertificates(local, isSelfSigned(served))) {
             return all;
         }
         // Only other clients may verify the REST API's certificates. An alarm would make the
@@ -57,16 +59,30 @@ final class CertificateCheck implements HostCheck {
 
     /// Whether members or `tamadactl` with this configuration verify a certificate in a request to
     /// the REST API.
-    private static boolean verifiesRestCertificates(LocalConfiguration local) {
+    private static boolean verifiesRestCertificates(LocalConfiguration local, boolean selfSigned) {
         ConfigDocument restapi = local.document().section("restapi");
+        ConfigDocument ctl = local.document().section("ctl");
+        boolean insecure =
+                Values.bool(ctl.at(AgentKeys.CTL_INSECURE.leaf()))
+                        .orElse(AgentKeys.CTL_INSECURE.defaultValue());
         try {
-            PeerSettings peers = PeerSettings.of(local.document().section("ctl"), restapi);
-            return peers.verification() != PeerSettings.Verification.NONE
+            PeerSettings peers = PeerSettings.of(ctl, restapi);
+            // Without a CA file, tamadactl trusts the CAs of the platform.
+            boolean byCtl = !insecure && (peers.cafile() != null || !selfSigned);
+            return byCtl
+                    || peers.verification() != PeerSettings.Verification.NONE
                     || RestSettings.of(restapi).verifiesClients();
         } catch (IllegalArgumentException _) {
             // The validation reports the invalid setting.
             return true;
         }
+    }
+
+    private boolean isSelfSigned(Path file) {
+        return loaded.getOrDefault(file, List.of()).stream()
+                .limit(1)
+                .anyMatch(
+                        own -> own.getIssuerX500Principal().equals(own.getSubjectX500Principal()));
     }
 
     private List<Finding> expiring(List<TlsFiles> sections, Instant now) {

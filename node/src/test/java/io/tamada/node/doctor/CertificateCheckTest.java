@@ -63,6 +63,7 @@ class CertificateCheckTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                RAFT + "\nrestapi: {LISTEN, certfile: EXPIRED}",
                 RAFT + "\nrestapi: {LISTEN, certfile: EXPIRED, cafile: VALID}",
                 RAFT + "\nrestapi: {LISTEN, certfile: EXPIRED}\nctl: {verify_peers: chain}",
                 RAFT
@@ -87,7 +88,7 @@ class CertificateCheckTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                RAFT + "\nrestapi: {LISTEN, certfile: EXPIRED}",
+                RAFT + "\nrestapi: {LISTEN, certfile: EXPIRED}\nctl: {insecure: true}",
                 RAFT
                         + "\nrestapi: {LISTEN, certfile: EXPIRED, cafile: EXPIRED}\nctl: {insecure: true}"
             })
@@ -99,11 +100,11 @@ class CertificateCheckTest {
     }
 
     @Test
-    void the_coming_expiry_of_a_certificate_that_the_members_do_not_verify_is_a_note() {
+    void the_coming_expiry_of_a_self_signed_certificate_that_nobody_trusts_is_a_note() {
         // The certificate is valid for ten days.
         time.setWall(new SystemTime().wall().plus(Duration.ofDays(9).plusHours(6)));
 
-        assertThat(alarms(RAFT + "\nrestapi: {LISTEN, certfile: VALID}"))
+        assertThat(alarms(RAFT + "\nrestapi: {LISTEN, certfile: " + authority.ca() + "}"))
                 .singleElement()
                 .asString()
                 .startsWith("NOTE certificate_expiring");
