@@ -197,13 +197,17 @@ class TagCommandsTest {
         assertThat(client.drain("pg0").reason()).isEqualTo(Reason.NO_CANDIDATE);
     }
 
-    @Test
-    void a_drain_of_the_leader_is_not_refused_because_no_member_responds() {
+    @ParameterizedTest
+    @CsvSource({"pg0, false", "pg1, true"})
+    void a_drain_is_not_refused_because_no_member_responds(String drained, boolean strict) {
+        bench.key("config", strict ? STRICT : "{}");
         List.of("pg0", "pg1", "pg2").forEach(member -> bench.api(member).close());
 
-        CtlFixture.CommandRun ran = bench.run("drain pg0 --dry-run");
+        CtlFixture.CommandRun ran = bench.run("drain " + drained + " --dry-run");
 
-        assertThat(ran.out()).contains("Switch over from pg0");
+        assertThat(ran.out())
+                .contains("Take " + drained + " out of elections")
+                .doesNotContain("still survives");
         assertThat(ran.code()).isZero();
     }
 }

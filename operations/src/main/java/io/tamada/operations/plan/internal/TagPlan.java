@@ -159,7 +159,7 @@ public final class TagPlan {
                     "The cluster is paused, so no other member can replace %s; resume the cluster first"
                             .formatted(member));
         }
-        if (switchesOver() && hasResponded() && standbys(after, this::mayLead).isEmpty()) {
+        if (switchesOver() && standbys(after, this::mayLead).isEmpty()) {
             return new Plan.Refused(
                     ErrorCode.NO_CANDIDATE,
                     member + " is the leader, and no other member can take over");
@@ -167,17 +167,18 @@ public final class TagPlan {
         return null;
     }
 
-    /// Whether the member has responded. If even the leader has not, the silence of a standby says
-    /// nothing about it, and the leader decides whether it can take over.
-    private boolean hasResponded() {
-        return facts.report(request.name()).problem() == null;
+    /// Whether the leader has not responded. The silence of a standby then says nothing about it,
+    /// because the fault may be this client's.
+    private boolean isLeaderSilent() {
+        MemberName leader = view.leaderName();
+        return leader != null && facts.report(leader).problem() != null;
     }
 
     private Plan ready(StoreServers.@Nullable Listing voters) {
         List<String> basis = new ArrayList<>();
         if (switchesOver()) {
             FailoverRequest toBest = new FailoverRequest.Switchover(request.name(), null, null);
-            Plan plan = new LeaderChangePlan(facts, toBest, hasResponded()).plan();
+            Plan plan = new LeaderChangePlan(facts, toBest, !isLeaderSilent()).plan();
             if (!(plan instanceof Plan.Ready switchover)) {
                 return plan;
             }
@@ -200,7 +201,7 @@ public final class TagPlan {
             if (voters instanceof StoreServers.Listing.Seen(var servers) && key != null) {
                 addMajorityWarnings(servers);
             }
-            if (consequences.size() == others) {
+            if (consequences.size() == others && !isLeaderSilent()) {
                 add(
                         Severity.INFO,
                         SURVIVES,
@@ -307,10 +308,16 @@ public final class TagPlan {
     /// configuration.
     private List<MemberStatus> standbys(ConfigDocument config, Predicate<MemberStatus> condition) {
         return view.members().values().stream()
-                .filter(each -> !view.leader().isHeldBy(each.name()) && receivesWal(facts, each))
+                .filter(each -> !view.leader().isHeldBy(each.name()) && mayReceiveWal(each))
                 .map(each -> each.toBuilder().tags(tags(config, each)).build())
                 .filter(condition)
                 .toList();
+    }
+
+    /// Trusts the member key if neither the standby nor the leader has responded.
+    private boolean mayReceiveWal(MemberStatus standby) {
+        boolean unconfirmed = isLeaderSilent() && facts.report(standby.name()).problem() != null;
+        return receivesWal(facts, standby) || (unconfirmed && Eligibility.receivesWal(standby));
     }
 
     private static Tags tags(ConfigDocument config, MemberStatus member) {
